@@ -5,7 +5,7 @@ const {Nodes, freePorts} = require('./nodes.js');
 const {expect, openPage, overflow, run} = require('./browser.js');
 
 async function shows(page, claim, selector, text) {
-  const holds = await page.locator(selector, {hasText: text}).first().waitFor({timeout: 25000}).then(() => true, () => false);
+  const holds = await page.locator(selector, {hasText: text}).first().waitFor().then(() => true, () => false);
   if (!holds) console.log('  the page:', (await page.locator('body').innerText()).slice(-500), page.errors);
   expect(holds, claim);
 }

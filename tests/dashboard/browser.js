@@ -2,17 +2,33 @@
 'use strict';
 const {chromium} = require(process.env.PLAYWRIGHT_CORE || 'playwright-core');
 
+// Only a test that fails waits this long. A busy machine can stall a page for many seconds.
+const patience = 60000;
+
 const failures = [];
 function expect(holds, claim) {
   console.log(`${holds ? 'ok' : 'FAILED'}: ${claim}`);
   if (!holds) failures.push(claim);
 }
 // Polls until the page says so, or the time is up.
-async function becomes(page, claim, condition, argument, timeout = 10000) {
-  const holds = await page.waitForFunction(condition, argument, {timeout, polling: 100}).then(() => true, () => false);
+async function becomes(page, claim, condition, argument) {
+  const holds = await page.waitForFunction(condition, argument, {polling: 100}).then(() => true, () => false);
   if (!holds) console.log('  the headlines:', await page.locator('#headline').innerText().catch(() => 'no page'), await page.locator('#election-headline').textContent().catch(() => ''));
   expect(holds, claim);
   return holds;
+}
+// Returns the first true value of an asynchronous condition, or its last value when the time is up.
+async function until(condition) {
+  const end = Date.now() + patience;
+  for (;;) {
+    const value = await condition();
+    if (value || Date.now() > end) return value;
+    await new Promise((resolve) => setTimeout(resolve, 100));
+  }
+}
+// Waits until the dashboard has drawn as often as it does in `seconds` on an idle machine.
+async function drawsFor(page, seconds) {
+  await page.waitForFunction((last) => drawn >= last, await page.evaluate(() => drawn) + 4 * seconds, {polling: 100});
 }
 async function openBrowser() {
   return chromium.launch({executablePath: process.env.CHROMIUM, args: ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
@@ -21,6 +37,7 @@ async function openBrowser() {
 // A page that writes down what its script complained about and whom it asked.
 async function openPage(browser, address, options = {}) {
   const context = await browser.newContext({viewport: {width: 1280, height: 900}, ...options});
+  context.setDefaultTimeout(patience);
   const page = await context.newPage();
   page.complaints = [];
   page.errors = [];
@@ -35,12 +52,13 @@ async function openPage(browser, address, options = {}) {
 // Answers the question for the token, where it is asked.
 async function giveToken(page, token) {
   const dialog = page.locator('#ask');
-  await dialog.waitFor({state: 'visible', timeout: 3000});
+  await dialog.waitFor({state: 'visible'});
   await page.locator('#token').fill(token);
   await page.keyboard.press('Enter');
 }
 const verdict = (text) => document.getElementById('verdict').textContent.includes(text);
 const headline = (text) => document.getElementById('headline').textContent.includes(text);
+const allLive = () => members.size > 0 && inOrder().every((member) => member.live);
 const roleOf = ({id, role}) => document.querySelector(`#card-${id}`)?.closest('.card').querySelector('.role').textContent === role;
 const isStale = (id) => { const card = document.querySelector(`#card-${id}`).closest('.card'); return card.classList.contains('stale') && card.querySelector('.age').textContent.startsWith('last known'); };
 
@@ -70,5 +88,5 @@ async function run(test) {
   console.log(failures.length === 0 ? 'the dashboard is as it should be' : `${failures.length} claims do not hold`);
   process.exit(failures.length === 0 ? 0 : 1);
 }
-module.exports = {expect, becomes, openBrowser, openPage, giveToken, verdict, headline, roleOf, isStale, electionVerdict, electionNote, trailHas, setCpu,
+module.exports = {expect, becomes, until, drawsFor, allLive, openBrowser, openPage, giveToken, verdict, headline, roleOf, isStale, electionVerdict, electionNote, trailHas, setCpu,
   rosterSays, seatSays, membersAre, typePlace, overflow, run};

@@ -4,7 +4,7 @@
 const {execFileSync} = require('child_process');
 const path = require('path');
 const {Nodes} = require('./nodes.js');
-const {expect, becomes, openPage, giveToken, verdict, headline, run} = require('./browser.js');
+const {expect, becomes, until, openPage, giveToken, verdict, headline, run} = require('./browser.js');
 
 const firstToken = 'the-first-token-of-a-test&+';
 const picture = (page, name) => process.env.PICTURES && page.screenshot({path: path.join(process.env.PICTURES, `${name}.png`)});
@@ -83,11 +83,8 @@ run(async (browser) => {
   const address = nodes.address(1).replace('http:', 'https:');
   // The authority of this test is in no browser's store.
   const page = await openPage(browser, 'about:blank', {ignoreHTTPSErrors: true});
-  const end = Date.now() + 30000;
-  while (!await page.request.get(address + 'readyz').then((answer) => answer.ok(), () => false)) {
-    if (Date.now() > end) throw new Error(`node 1 is not ready; the last lines of the nodes:\n${nodes.lastWords()}`);
-    await page.waitForTimeout(100);
-  }
+  if (!await until(() => page.request.get(address + 'readyz').then((answer) => answer.ok(), () => false)))
+    throw new Error(`node 1 is not ready; the last lines of the nodes:\n${nodes.lastWords()}`);
   await page.goto(address);
   await withoutToken(page);
   await asAdmin(page, address);

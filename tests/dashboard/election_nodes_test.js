@@ -1,7 +1,7 @@
 // election_nodes_test.js LOCKSTEPD FOLDER: the dashboard's election as four real nodes serve it.
 'use strict';
 const {Nodes, adminToken} = require('./nodes.js');
-const {expect, becomes, openPage, giveToken, trailHas, setCpu, overflow, run} = require('./browser.js');
+const {expect, becomes, until, openPage, giveToken, trailHas, setCpu, overflow, run} = require('./browser.js');
 
 const status = 'v1/election/status';
 // How busy this machine is must not decide who leads: every member says that it is idle.
@@ -10,15 +10,13 @@ async function calm(nodes, ids = nodes.ids) {
 }
 // The page names the leader that the nodes name. Heartbeats that come late on a busy machine may change it in between.
 async function showsTheLeader(nodes, page, claim, not = null) {
-  const end = Date.now() + 30000;
   let [leader, said] = [null, ''];
-  while (Date.now() < end) {
+  const holds = await until(async () => {
     leader = await nodes.leader(status);
     said = await page.locator('#election-verdict').textContent();
-    if (leader !== not && said.startsWith(`Node ${leader} leads in epoch`)) break;
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-  expect(leader !== not && said.startsWith(`Node ${leader} leads in epoch`), `${claim}: ${said}`);
+    return leader !== not && said.startsWith(`Node ${leader} leads in epoch`);
+  });
+  expect(holds, `${claim}: ${said}`);
   return leader;
 }
 async function handsOverInTime(nodes, page) {
@@ -29,7 +27,7 @@ async function handsOverInTime(nodes, page) {
   await becomes(page, 'the slider is obeyed', (id) => document.getElementById('election-outcome').textContent === `Node ${id} says from now on that its CPU is 99 % busy.`, leader);
   await becomes(page, 'and shows', (id) => /99 %.*set by hand/.test(document.getElementById(`score-${id}`).closest('.card').textContent), leader);
   await becomes(page, 'followers ask for a hand-over, with a probability above 70 %',
-    (id) => new RegExp(`node ${id} is asked to hand over: it fails with a probability of (7[1-9]|[89]\\d|100) %`).test(document.getElementById('election-events').textContent), leader, 20000);
+    (id) => new RegExp(`node ${id} is asked to hand over: it fails with a probability of (7[1-9]|[89]\\d|100) %`).test(document.getElementById('election-events').textContent), leader);
   const next = await showsTheLeader(nodes, page, 'another leads', leader);
   await becomes(page, 'which the trail tells', ([id, epoch]) => [...document.querySelectorAll('#election-events .lead')]
     .some((item) => Number(/in epoch (\d+)/.exec(item.textContent)?.[1]) > epoch && item.textContent.includes(`node ${id} leads`)), [next, before]);
@@ -54,10 +52,11 @@ async function setsHospitalFigures(nodes, page) {
 async function actsUnderAToken(page) {
   await page.fill('#guarded-value', 'closed');
   // Between two leaders, and until the first lease, a write is refused.
-  for (let tries = 0; tries < 20 && await page.locator('#guarded-outcomes .done').count() === 0; tries++) {
+  await until(async () => {
     await page.click('#guarded button[type=submit]');
-    await page.waitForTimeout(500);
-  }
+    await page.waitForFunction(() => document.querySelector('#guarded-outcomes li').className !== '');
+    return await page.locator('#guarded-outcomes .done').count() > 0;
+  });
   await becomes(page, 'a write shows its token', () => /Done in .* under token \d+\.\d+$/.test(document.querySelector('#guarded-outcomes .done')?.textContent));
   const token = /token (\S+)$/.exec(await page.locator('#guarded-outcomes .done').first().textContent())?.[1];
   await page.click('#guarded-read');
@@ -80,7 +79,7 @@ run(async (browser) => {
   });
   await becomes(page, 'so are its token and the quorum', () => /^\d+\.\d+$/.test(document.getElementById('office-token').textContent)
     && document.getElementById('office-quorum').textContent === '2.6 of 4.0');
-  expect(await page.evaluate(() => [...document.querySelectorAll('.score-bar')].map((bar) => bar.querySelectorAll('[data-factor]').length).join()) === '10,10,10,10', 'every member has a bar with every factor');
+  await becomes(page, 'every member has a bar with every factor', () => [...document.querySelectorAll('.score-bar')].map((bar) => bar.querySelectorAll('[data-factor]').length).join() === '10,10,10,10');
   await becomes(page, 'the trail is told', trailHas, 'issues token');
   await becomes(page, 'nobody was struck', () => !document.getElementById('nobody-struck').hidden);
   await page.getByRole('button', {name: 'Stand for election: node 2'}).click();

@@ -2,7 +2,7 @@
 'use strict';
 const crypto = require('crypto');
 const {Nodes} = require('./nodes.js');
-const {expect, becomes, openPage, overflow, run} = require('./browser.js');
+const {expect, becomes, allLive, openPage, overflow, run} = require('./browser.js');
 
 const peerSays = ([id, pattern]) => new RegExp(pattern).test(document.querySelector(`#peers [data-node="${id}"]`)?.textContent);
 const outcomeSays = (pattern) => new RegExp(pattern).test(document.querySelector('#find-outcomes li')?.textContent);
@@ -17,13 +17,14 @@ run(async (browser) => {
   await becomes(page, 'all are neighbours', () => [...document.querySelectorAll('#peers tr')].every((row, i) => {
     const met = row.children[1].textContent.replace(/ \([^)]*\)/g, '');
     return met === [1, 2, 3].filter((id) => id !== i + 1).join(', ');
-  }) && document.querySelectorAll('#peers tr').length === 3, null, 20000);
+  }) && document.querySelectorAll('#peers tr').length === 3);
 
   const content = crypto.randomBytes(48 * 2 ** 20);
   nodes.share(2, 'field notes.pdf', content);
   nodes.share(3, 'field notes.pdf', content);
   for (const id of [2, 3]) await fetch(`${nodes.address(id)}v1/files/index`, {method: 'POST'});
   await becomes(page, 'what a member offers shows', peerSays, [2, '\\)10']);
+  await becomes(page, 'the page follows all members', allLive);
   await page.fill('#find-text', 'notes');
   await page.click('#find-button');
   await becomes(page, 'a search finds it at both', outcomeSays, 'field notes.pdf, 48 MiB, at nodes 2 and 3');
@@ -32,13 +33,13 @@ run(async (browser) => {
   // So that its way can be seen: what comes in is late.
   for (const peer of [2, 3]) await nodes.order(1, 'v1/admin/faults', {peer, direction: 'in', delay_ms: 60});
   await page.getByRole('button', {name: 'Fetch field notes.pdf'}).click();
-  await becomes(page, 'a transfer shows its sources, chunks and rate', transferOf, 'node 1: field notes.pdf.*from nodes 2 and 3 · [1-9]\\d* of 768 chunks, .* of 48 MiB · .*iB/s', 20000);
+  await becomes(page, 'a transfer shows its sources, chunks and rate', transferOf, 'node 1: field notes.pdf.*from nodes 2 and 3 · [1-9]\\d* of 768 chunks, .* of 48 MiB · .*iB/s');
   nodes.kill(3);
-  await becomes(page, 'it goes on without a source that dies, and its end shows', transferOf, 'node 1: field notes.pdfcame in .*, 48 MiB', 60000);
+  await becomes(page, 'it goes on without a source that dies, and its end shows', transferOf, 'node 1: field notes.pdfcame in .*, 48 MiB');
   await becomes(page, 'who fetched it offers it', peerSays, [1, '\\)1\\D?0']);
-  await becomes(page, 'what is known of the dead one is last known', peerSays, [3, 'last known'], 20000);
+  await becomes(page, 'what is known of the dead one is last known', peerSays, [3, 'last known']);
   nodes.run(3);
-  await becomes(page, 'it comes back', peerSays, [3, '1 \\(.*2 \\('], 20000);
+  await becomes(page, 'it comes back', peerSays, [3, '1 \\(.*2 \\(']);
   expect(page.errors.length === 0, `the script met no error ${page.errors}`);
   expect(await page.evaluate(overflow) <= 0, 'nothing to scroll sideways');
 });

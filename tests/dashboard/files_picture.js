@@ -18,7 +18,7 @@ run(async (browser) => {
   nodes.share(2, 'rota notes.txt', crypto.randomBytes(2000));
   for (const id of nodes.ids) await call(id, 'v1/files/index');
   const page = await openPage(browser, nodes.address(3), {colorScheme: 'light'});
-  await becomes(page, 'all share files', () => document.querySelectorAll('#peers tr').length === 3, null, 20000);
+  await becomes(page, 'all share files', () => document.querySelectorAll('#peers tr').length === 3);
   await call(1, 'v1/search?name=nobody%20has%20this.txt', 'GET');
   await call(2, 'v1/search?words=1978', 'GET');
   await page.click('#find-button');
@@ -26,7 +26,7 @@ run(async (browser) => {
   await pass(2);
   for (const peer of [1, 2]) await nodes.order(3, 'v1/admin/faults', {peer, direction: 'in', delay_ms: 80});
   await call(3, 'v1/files/film%20of%20the%20ward.mkv/fetch');
-  await becomes(page, 'half of it is here', () => Number.parseInt(document.querySelector('#transfers .bar')?.getAttribute('aria-label'), 10) > 45, null, 60000);
+  await becomes(page, 'half of it is here', () => Number.parseInt(document.querySelector('#transfers .bar')?.getAttribute('aria-label'), 10) > 45);
   call(1, 'v1/search?name=the%20next.txt', 'GET');
   await pass(0.4);
   await page.evaluate(() => document.activeElement?.blur());

@@ -1,7 +1,7 @@
 // messages_nodes_test.js LOCKSTEPD FOLDER: the dashboard's message log as three real nodes serve it.
 'use strict';
 const {Nodes} = require('./nodes.js');
-const {expect, becomes, openPage, overflow, run} = require('./browser.js');
+const {expect, becomes, until, openPage, overflow, run} = require('./browser.js');
 
 const lamport = 'v1/lamport';
 const leads = (id) => document.getElementById('messages-verdict').textContent === `Node ${id} leads and timestamps all messages`;
@@ -13,7 +13,7 @@ run(async (browser) => {
   await nodes.start();
   const leader = await nodes.leader(lamport);
   const page = await openPage(browser, nodes.address(1));
-  await becomes(page, 'the leader shows', leads, leader, 20000);
+  await becomes(page, 'the leader shows', leads, leader);
   await page.fill('#post-text', 'from the page');
   await page.click('#post-button');
   await becomes(page, 'a post is done', (id) => new RegExp(`^Post from the pageDone in .*, as \\d+\\.${id}$`).test(document.querySelector('#post-outcomes .done')?.textContent), leader);
@@ -27,17 +27,18 @@ run(async (browser) => {
 
   nodes.kill(leader);
   const next = [3, 2, 1].find((id) => id !== leader);
-  await becomes(page, 'the next leader shows', leads, next, 20000);
+  await becomes(page, 'the next leader shows', leads, next);
   await becomes(page, 'among the events', (id) => document.getElementById('events').textContent.includes(`node ${id} leads the messages`), next);
   await becomes(page, 'and the elections', (id) => [...document.querySelectorAll('#elections tr')].some((row) => new RegExp(`^messagesnode ${id}.*leads, for`).test(row.textContent)), next);
   await page.fill('#post-text', 'after the kill');
-  for (let tries = 0; tries < 20 && !await page.evaluate(firstRow, 'after the kill'); tries++) {
+  await until(async () => {
     await page.click('#post-button');
-    await page.waitForTimeout(500);
-  }
+    await page.waitForFunction(() => document.querySelector('#post-outcomes li').className !== '');
+    return (await page.locator('#post-outcomes li').first().textContent()).includes('Done in');
+  });
   await becomes(page, 'posts go on', firstRow, 'after the kill');
   nodes.run(leader);
-  await becomes(page, 'who comes back catches up', () => [...document.querySelectorAll('#message-rows tr')].every((row) => row.lastChild.textContent === 'all'), null, 20000);
+  await becomes(page, 'who comes back catches up', () => [...document.querySelectorAll('#message-rows tr')].every((row) => row.lastChild.textContent === 'all'));
   expect(page.errors.length === 0, `the script met no error ${page.errors}`);
   expect(await page.evaluate(overflow) <= 0, 'nothing to scroll sideways');
 });

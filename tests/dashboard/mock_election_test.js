@@ -1,7 +1,7 @@
 // mock_election_test.js PAGE.html: the dashboard's election against a made-up cluster (mock.js, mock_election.js).
 'use strict';
 const {Cluster, adminToken} = require('./mock.js');
-const {expect, becomes, openPage, giveToken, electionVerdict, electionNote, trailHas, setCpu, overflow, run} = require('./browser.js');
+const {expect, becomes, drawsFor, openPage, giveToken, electionVerdict, electionNote, trailHas, setCpu, overflow, run} = require('./browser.js');
 
 async function cluster(options) {
   const made = new Cluster(process.argv[2], {members: 4, election: {}, ...options});
@@ -25,6 +25,7 @@ async function showsTheElection(browser) {
     window.leaseBefore = left;
     return before - left > 0.05 && before - left < 1.5;
   });
+  await becomes(page, 'every member has a score', () => document.querySelectorAll('.score-bar').length === 4);
   expect(await page.evaluate((names) => [...document.querySelectorAll('.score-bar')].every((bar) => names.every((name) => bar.querySelector(`[data-factor=${name}]`))), allFactors)
     && await page.locator('.score-bar').count() === 4, 'every member has a bar with every factor');
   expect(await page.evaluate(() => [...document.querySelectorAll('.score-bar')].every((bar) => {
@@ -55,7 +56,7 @@ async function handsOver(made, page) {
   await becomes(page, 'the hand-over is in the trail, with a probability above the limit', () => /node 4 is asked to hand over: it fails with a probability of (7[1-9]|[89]\d|100) %/
     .test(document.getElementById('election-events').textContent));
   await becomes(page, 'the next leader shows', electionVerdict, 'Node 3 leads in epoch 2');
-  expect(await page.evaluate(() => Math.max(...samples.flatMap((sample) => [...sample.failure.values()]))) > 70, 'and the probability over time rose above the limit');
+  await becomes(page, 'and the probability over time rose above the limit', () => Math.max(...samples.flatMap((sample) => [...sample.failure.values()])) > 70);
   await becomes(page, 'the penalty shows', () => document.getElementById('score-4').closest('.card').textContent.includes('CPU nearly full −'));
   await page.getByRole('button', {name: 'Measure: node 4'}).click();
   await becomes(page, 'it measures again', () => document.getElementById('election-outcome').textContent === 'Node 4 measures its CPU again.');
@@ -74,6 +75,7 @@ async function showsDisagreement(browser) {
   const made = await cluster({election: {idle: [2]}});
   const page = await openPage(browser, made.address(2));
   await becomes(page, 'a member without an election is said to have none', electionNote, 'Node 2 runs no election.');
+  await becomes(page, 'the others elect a leader', electionVerdict, 'Node 4 leads in epoch 1');
   made.election.nodes.get(1).view = {leader: 3, epoch: 9};
   await becomes(page, 'a member that names another leader is said', electionNote, 'Node 1 says that node 3 leads in epoch 9.');
   made.election.nodes.get(1).view = {leader: 1, epoch: 9};
@@ -108,7 +110,7 @@ async function isNotThere(browser) {
   const made = await cluster({election: null});
   const page = await openPage(browser, made.address(1));
   await becomes(page, 'the members show', () => document.querySelectorAll('.card .bar').length === 4);
-  await page.waitForTimeout(1500);
+  await drawsFor(page, 1.5);
   expect(await page.locator('#election').isHidden(), 'no election, no panel');
   expect(page.errors.length === 0 && page.complaints.length === 0, `and nothing is asked for it ${page.errors} ${page.complaints}`);
   await page.context().close();
@@ -116,5 +118,5 @@ async function isNotThere(browser) {
 }
 
 run(async (browser) => {
-  await Promise.all([showsTheElection(browser), showsDisagreement(browser), worksInAPhone(browser), isNotThere(browser)]);
+  for (const story of [showsTheElection, showsDisagreement, worksInAPhone, isNotThere]) await story(browser);
 });

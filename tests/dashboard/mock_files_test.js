@@ -1,7 +1,7 @@
 // mock_files_test.js PAGE.html: the dashboard's shared files against a made-up cluster (mock.js, mock_files.js).
 'use strict';
 const {Cluster} = require('./mock.js');
-const {expect, becomes, openPage, overflow, run} = require('./browser.js');
+const {expect, becomes, drawsFor, allLive, openPage, overflow, run} = require('./browser.js');
 
 async function cluster(options) {
   const made = new Cluster(process.argv[2], {files: {}, ...options});
@@ -25,6 +25,7 @@ async function showsFiles(browser) {
   await becomes(page, 'whom each knows and when it was heard', peerSays, [1, 'node 12 (0.']);
   await becomes(page, 'and what it offers', peerSays, [2, ')10']);
 
+  await becomes(page, 'the page follows all members', allLive);
   const query = made.files.begin(3, 'notes');
   await becomes(page, 'a search shows while it travels', searchSays, 'node 3notesnodes 1 and 2, 3 messages, at most 3 hopstravelling');
   made.files.end(3, query, 2);
@@ -76,7 +77,7 @@ async function isNotThere(browser) {
   const made = await cluster({files: null});
   const page = await openPage(browser, made.address(1));
   await becomes(page, 'the members show', () => document.querySelectorAll('.card .bar').length === 3);
-  await page.waitForTimeout(1500);
+  await drawsFor(page, 1.5);
   expect(await page.locator('#files').isHidden(), 'no files, no panel');
   expect(quiet(page, /^$/), `and nothing is asked for it ${page.errors} ${page.complaints}`);
   await page.context().close();
@@ -84,5 +85,5 @@ async function isNotThere(browser) {
 }
 
 run(async (browser) => {
-  await Promise.all([showsFiles(browser), worksInAPhone(browser), isNotThere(browser)]);
+  for (const story of [showsFiles, worksInAPhone, isNotThere]) await story(browser);
 });

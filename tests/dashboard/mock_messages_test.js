@@ -1,7 +1,7 @@
 // mock_messages_test.js PAGE.html: the dashboard's message log against a made-up cluster (mock.js, mock_messages.js).
 'use strict';
 const {Cluster} = require('./mock.js');
-const {expect, becomes, openPage, verdict, headline, overflow, run} = require('./browser.js');
+const {expect, becomes, drawsFor, openPage, verdict, headline, overflow, run} = require('./browser.js');
 
 async function cluster(options) {
   const made = new Cluster(process.argv[2], {messages: {}, ...options});
@@ -83,7 +83,7 @@ async function isNotThere(browser) {
   const made = await cluster({messages: null});
   const page = await openPage(browser, made.address(1));
   await becomes(page, 'the members show', () => document.querySelectorAll('.card .bar').length === 3);
-  await page.waitForTimeout(1500);
+  await drawsFor(page, 1.5);
   expect(await page.locator('#messages').isHidden(), 'no messages, no panel');
   expect(quiet(page, /^$/), `and nothing is asked for it ${page.errors} ${page.complaints}`);
   await page.context().close();
@@ -115,5 +115,5 @@ async function tellsOfOneLeader(browser) {
 }
 
 run(async (browser) => {
-  await Promise.all([showsMessages(browser), keepsUp(browser), worksInAPhone(browser), isNotThere(browser), tellsOfOneLeader(browser)]);
+  for (const story of [showsMessages, keepsUp, worksInAPhone, isNotThere, tellsOfOneLeader]) await story(browser);
 });

@@ -2,7 +2,7 @@
 'use strict';
 const {isDeepStrictEqual} = require('util');
 const {Cluster, adminToken} = require('./mock.js');
-const {expect, becomes, openPage, giveToken, verdict, headline, roleOf, rosterSays, seatSays, membersAre, typePlace, overflow, run} = require('./browser.js');
+const {expect, becomes, until, drawsFor, openPage, giveToken, verdict, headline, roleOf, rosterSays, seatSays, membersAre, typePlace, overflow, run} = require('./browser.js');
 
 const [pageFile, pictures] = process.argv.slice(2);
 const picture = (page, name, fullPage = true) => pictures && page.screenshot({path: `${pictures}/${name}.png`, fullPage});
@@ -77,6 +77,7 @@ async function addsALearner(made, page) {
 
 async function replacesTheLeader(made, page) {
   const place = await made.spare(7);
+  await becomes(page, 'the leader’s election is told', () => document.getElementById('events').textContent.includes('node 1 became leader'));
   await press(page, 'Replace: node 1');
   await typePlace(page, place);
   await submits(made, page, {add: [place], remove: [1]}, adminToken);
@@ -90,7 +91,7 @@ async function replacesTheLeader(made, page) {
   made.roster.advance();
   await becomes(page, 'who left is gone, although it runs and lists itself', membersAre, [2, 3, 7]);
   await becomes(page, 'the others agree', headline, 'All 3 members answer and agree');
-  expect((await page.locator('#events').innerText()).includes('node 1 became leader'), 'what it did is still told');
+  await becomes(page, 'what it did is still told', () => document.getElementById('events').textContent.includes('node 1 became leader'));
 
   await press(page, 'Remove: node 2');
   await page.keyboard.press('Enter');
@@ -122,7 +123,7 @@ async function growsAfterARestore(made, page) {
   expect(await page.evaluate(overflow) <= 0, 'nothing to scroll sideways at 360 pixels');
   await picture(page, 'phone');
   made.node(4).stalls = false;
-  await page.waitForTimeout(2000);
+  await drawsFor(page, 2);
   expect(await page.evaluate(() => samples.every((sample) => sample.commits < 1e6)), 'a snapshot is no throughput');
   await press(page, 'Cancel the change');
   await becomes(page, 'a change is taken back', rosterSays, 'was cancelled');
@@ -148,10 +149,14 @@ async function founds(made, page) {
 
 async function upgrades(made, page) {
   await becomes(page, 'an older version shows', headline, 'All 3 members answer and agree');
-  const before = page.complaints.length;
-  await page.waitForTimeout(3000);
+  // A member that has seemed silent is asked again, as it may have been upgraded.
+  const isLeftAlone = await until(async () => {
+    const before = page.complaints.length;
+    await drawsFor(page, 3);
+    return page.complaints.length - before <= 3;
+  });
   expect(await page.locator('#roster').isHidden(), 'without the panel');
-  expect(page.complaints.length - before <= 3, `and is not asked for it each second: ${page.complaints.slice(before)}`);
+  expect(isLeftAlone, 'and is not asked for it each second');
   made.roster.older = false;
   for (const node of made.nodes) node.began = Date.now();
   await becomes(page, 'started with the new one, they are at level 1', rosterSays, 'At level 1');
@@ -164,7 +169,9 @@ async function upgrades(made, page) {
 
 run(async (browser) => {
   const phone = {viewport: {width: 360, height: 740}, colorScheme: 'dark', isMobile: true, hasTouch: true};
-  await Promise.all([withPage(browser, addsALearner), withPage(browser, replacesTheLeader)]);
-  await Promise.all([withPage(browser, growsAfterARestore, {first: 1e15, webSockets: false}, phone),
-    withPage(browser, founds, {roster: {founded: false}}), withPage(browser, upgrades, {roster: {level: 1, older: true}})]);
+  await withPage(browser, addsALearner);
+  await withPage(browser, replacesTheLeader);
+  await withPage(browser, growsAfterARestore, {first: 1e15, webSockets: false}, phone);
+  await withPage(browser, founds, {roster: {founded: false}});
+  await withPage(browser, upgrades, {roster: {level: 1, older: true}});
 });

@@ -1,7 +1,7 @@
 // mock_test.js PAGE.html: the dashboard against a made-up cluster (mock.js).
 'use strict';
 const {Cluster, adminToken} = require('./mock.js');
-const {expect, becomes, openPage, giveToken, verdict, headline, roleOf, isStale, overflow, run} = require('./browser.js');
+const {expect, becomes, until, drawsFor, allLive, openPage, giveToken, verdict, headline, roleOf, isStale, overflow, run} = require('./browser.js');
 
 const pageFile = process.argv[2];
 async function cluster(options) {
@@ -11,9 +11,7 @@ async function cluster(options) {
 }
 const hosts = (made) => made.nodes.map((n) => `127.0.0.1:${n.port}`);
 const outcome = (text) => document.querySelector('#kv-outcomes li span')?.textContent.includes(text);
-const settled = (made) => new Promise((resolve) => {
-  const timer = setInterval(() => { if (made.leader()) { clearInterval(timer); resolve(made.leader().id); } }, 20);
-});
+const settled = (made) => until(() => made.leader()?.id);
 
 async function showsTheCluster(browser) {
   const made = await cluster({name: '<img src=x onerror=alert(1)>'});
@@ -50,14 +48,15 @@ async function showsTheCluster(browser) {
 }
 
 async function survivesTheLeader(made, page, leader) {
-  const top = await page.evaluate(() => document.getElementById('ring-panel').getBoundingClientRect().top);
+  const top = await until(() => page.evaluate(() => document.getElementById('headline').textContent.includes('All 3 members answer and agree')
+    && document.getElementById('ring-panel').getBoundingClientRect().top + scrollY));
   made.kill(leader);
   await settled(made);
   await becomes(page, 'the killed leader is shown as last known', isStale, leader);
   const next = made.leader().id;
   await becomes(page, 'the next leader shows', verdict, `Node ${next} leads`);
   await becomes(page, 'the silence is said', headline, `Node ${leader} does not answer`);
-  expect(await page.evaluate(() => document.getElementById('ring-panel').getBoundingClientRect().top) === top, 'nothing moved');
+  await becomes(page, 'nothing moved', (before) => document.getElementById('ring-panel').getBoundingClientRect().top + scrollY === before, top);
   await becomes(page, 'the next reign is listed', (id) => document.querySelector('#elections tr td:nth-child(2)')?.textContent === `node ${id}`, next);
   await becomes(page, 'and what became of the last', () => document.getElementById('elections').textContent.includes('has not answered since'));
   await made.revive(leader);
@@ -82,7 +81,7 @@ async function takesOrders(browser) {
   await becomes(page, 'and is said', headline, `Cut: ${name}`);
   expect(made.posts.filter((p) => JSON.parse(p.body).cut).map((p) => p.node).sort().join() === [leader, other].sort().join(), 'both ends were told');
   await page.getByRole('button', {name: `Cut off: node ${leader}`}).click();
-  await becomes(page, 'two leaders are said to be two', verdict, 'Two members say they lead', 15000);
+  await becomes(page, 'two leaders are said to be two', verdict, 'Two members say they lead');
   await becomes(page, 'and why that is no harm', headline, 'Only the highest term counts');
   await page.getByRole('button', {name: 'Heal every link'}).click();
   await becomes(page, 'after the healing all agree', headline, 'All 3 members answer and agree');
@@ -91,6 +90,8 @@ async function takesOrders(browser) {
   await page.getByRole('button', {name: `Force an election: node ${follower}`}).click();
   await becomes(page, 'a forced election has its winner', verdict, `Node ${follower} leads`);
   await page.getByRole('button', {name: `Pause 5 s: node ${follower}`}).click();
+  expect(await until(() => made.node(follower).pausedUntil > 0), 'the member is told to pause');
+  made.node(follower).pausedUntil = Infinity;
   await becomes(page, 'a pause shows', (id) => document.querySelector(`#card-${id}`).closest('.card').querySelector('.role').textContent === 'paused', follower);
   expect(page.errors.length === 0, `the script met no error ${page.errors}`);
   await page.context().close();
@@ -104,19 +105,35 @@ async function worksInAPhone(browser) {
   const page = await openPage(browser, made.address(1), {viewport: {width: 360, height: 740}, colorScheme: 'dark', isMobile: true, hasTouch: true});
   await becomes(page, 'the leader shows without WebSockets', verdict, `Node ${leader} leads`);
   await becomes(page, 'five cards', () => document.querySelectorAll('.card .bar').length === 5);
-  await page.waitForTimeout(2500);
-  expect(await page.evaluate(() => ![...document.querySelectorAll('.card')].some((c) => c.classList.contains('stale'))), 'asked each second, nobody is stale');
+  await drawsFor(page, 2.5);
+  await becomes(page, 'asked each second, nobody is stale', () => !document.querySelector('.card.stale'));
   expect(await page.evaluate(overflow) <= 0, 'nothing to scroll sideways at 360 pixels');
   expect(await page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor) === 'rgb(20, 24, 29)', 'dark where the system is dark');
   expect(await page.locator('#faults').isHidden() && await page.locator('#faults-off').isVisible(), 'no buttons where faults are not enabled, and the reason');
   expect(await page.locator('.fault-buttons:visible').count() === 0, 'nor on the cards');
   made.nodes.filter((n) => n.id > 2).forEach((n) => made.kill(n.id));
-  await becomes(page, 'a lost majority is said', verdict, 'No leader: 2 of 5 members answer, and it takes 3', 15000);
+  await becomes(page, 'a lost majority is said', verdict, 'No leader: 2 of 5 members answer, and it takes 3');
   expect(page.errors.length === 0, `the script met no error ${page.errors}`);
   await page.context().close();
   made.stop();
 }
 
+// The WebSocket brings only new events.
+async function repeatsAFailedRequest(browser) {
+  const made = await cluster();
+  const leader = await settled(made);
+  const page = await openPage(browser, 'about:blank');
+  await page.route('**/v1/events?*', (route) => route.abort());
+  await page.goto(made.address(1));
+  await becomes(page, 'the page is live without the earlier events', allLive);
+  made.node(leader).event('one_leader');
+  await becomes(page, 'a new event shows', () => document.getElementById('events').textContent.includes('sees one leader'));
+  await page.unrouteAll();
+  await becomes(page, 'and so do the earlier ones, once they can be had', () => document.getElementById('events').textContent.includes('became leader'));
+  await page.context().close();
+  made.stop();
+}
+
 run(async (browser) => {
-  await Promise.all([showsTheCluster(browser), takesOrders(browser), worksInAPhone(browser)]);
+  for (const story of [showsTheCluster, repeatsAFailedRequest, takesOrders, worksInAPhone]) await story(browser);
 });

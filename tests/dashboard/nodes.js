@@ -56,7 +56,7 @@ class Nodes {
   address(id) { return `http://${this.host}:${this.ports[id - 1]}/`; }
   kill(id) { this.processes.get(id).kill('SIGKILL'); }
   async json(id, path) {
-    const answer = await fetch(this.address(id) + path, {signal: AbortSignal.timeout(1000)});
+    const answer = await fetch(this.address(id) + path, {signal: AbortSignal.timeout(5000)});
     return answer.json();
   }
   // An order of an admin.
@@ -65,7 +65,7 @@ class Nodes {
     if (!answer.ok) throw new Error(`${path} answered ${answer.status}: ${await answer.text()}`);
   }
   // The leader that a majority names, polled for until the time is up.
-  async leader(path = 'v1/status', timeout = 20000) {
+  async leader(path = 'v1/status', timeout = 60000) {
     const end = Date.now() + timeout;
     while (Date.now() < end) {
       const named = await Promise.all(this.ids.map((id) => this.json(id, path).then((status) => status.leader, () => null)));

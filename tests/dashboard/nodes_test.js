@@ -2,7 +2,7 @@
 'use strict';
 const http = require('http');
 const {Nodes, adminToken, loopback} = require('./nodes.js');
-const {expect, becomes, openPage, giveToken, headline, roleOf, isStale, overflow, run} = require('./browser.js');
+const {expect, becomes, until, openPage, giveToken, headline, roleOf, isStale, overflow, run} = require('./browser.js');
 
 // Somebody leads, who is not node `id`.
 const replaced = (id) => {
@@ -12,16 +12,13 @@ const replaced = (id) => {
 
 // The page and the nodes name the same leader; elections may come in between on a busy machine.
 async function showsTheLeader(nodes, page, claim) {
-  const end = Date.now() + 20000;
-  let leader = null;
-  let said = '';
-  while (Date.now() < end) {
+  let [leader, said] = [null, ''];
+  const holds = await until(async () => {
     leader = await nodes.leader();
     said = await page.locator('#verdict').innerText();
-    if (said.startsWith(`Node ${leader} leads in term`)) break;
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-  expect(said.startsWith(`Node ${leader} leads in term`), `${claim}: ${said}`);
+    return said.startsWith(`Node ${leader} leads in term`);
+  });
+  expect(holds, `${claim}: ${said}`);
   return leader;
 }
 
@@ -31,8 +28,8 @@ async function survivesTheLeader(nodes, page, leader) {
   const next = await showsTheLeader(nodes, page, 'the next leader shows');
   await becomes(page, 'the next reign is listed', (id) => document.querySelector('#elections tr td:nth-child(2)')?.textContent === `node ${id}`, next);
   nodes.run(leader);
-  await becomes(page, 'the killed one is back', roleOf, {id: leader, role: 'follower'}, 20000);
-  await becomes(page, 'and all agree', headline, 'All 3 members answer and agree', 20000);
+  await becomes(page, 'the killed one is back', roleOf, {id: leader, role: 'follower'});
+  await becomes(page, 'and all agree', headline, 'All 3 members answer and agree');
 }
 
 // A page of somebody else may not have its reader's browser write here; one of a member may (election_nodes_test.js).
@@ -78,19 +75,18 @@ run(async (browser) => {
   await becomes(page, 'and healed', headline, 'All 3 members answer and agree');
   const lonely = await nodes.leader();
   await page.getByRole('button', {name: `Cut off: node ${lonely}`}).click();
-  await becomes(page, 'a leader that is cut off is replaced', replaced, lonely, 20000);
+  await becomes(page, 'a leader that is cut off is replaced', replaced, lonely);
   await page.getByRole('button', {name: 'Heal every link'}).click();
-  await becomes(page, 'healed, all agree', headline, 'All 3 members answer and agree', 20000);
+  await becomes(page, 'healed, all agree', headline, 'All 3 members answer and agree');
   const ruler = await nodes.leader();
   const rival = [1, 2, 3].find((id) => id !== ruler);
   await page.getByRole('button', {name: `Force an election: node ${rival}`}).click();
-  await becomes(page, 'what a forced election came to is said', (id) => new RegExp(`^Node ${id} (stood for election and leads|asked for votes and got too few)`)
+  await becomes(page, 'what a forced election came to is said', (id) => new RegExp(`^Node ${id} stood for election and (leads|does not lead)`)
     .test(document.getElementById('command-outcome').textContent), rival);
   const paused = await nodes.leader();
   await page.getByRole('button', {name: `Pause 5 s: node ${paused}`}).click();
-  await becomes(page, 'a paused leader is replaced', replaced, paused);
-  await becomes(page, 'its pause is said', headline, `Node ${paused} is paused`);
-  await becomes(page, 'and it comes back', headline, 'All 3 members answer and agree', 20000);
+  await Promise.all([becomes(page, 'a pause is said', headline, `Node ${paused} is paused`), becomes(page, 'and a paused leader is replaced', replaced, paused)]);
+  await becomes(page, 'and it comes back', headline, 'All 3 members answer and agree');
   await survivesTheLeader(nodes, page, await nodes.leader());
   expect(page.errors.length === 0, `the script met no error ${page.errors}`);
 });

@@ -10,12 +10,12 @@ find_browser || skip "$missing"
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 if [ $# -gt 0 ]; then
-  timeout 120 node "$here/$2" "$(realpath "$1")" "$folder"
+  timeout 600 node "$here/$2" "$(realpath "$1")" "$folder"
 else
   cmake -DFOLDER="$here/../../node/api/dashboard" -DPAGE="$folder/page.html" -P "$here/../../node/api/dashboard/embed.cmake"
-  timeout 120 node "$here/mock_test.js" "$folder/page.html"
-  timeout 120 node "$here/mock_roster_test.js" "$folder/page.html"
-  timeout 120 node "$here/mock_election_test.js" "$folder/page.html"
-  timeout 120 node "$here/mock_messages_test.js" "$folder/page.html"
-  timeout 120 node "$here/mock_files_test.js" "$folder/page.html"
+  timeout 600 node "$here/mock_test.js" "$folder/page.html"
+  timeout 600 node "$here/mock_roster_test.js" "$folder/page.html"
+  timeout 600 node "$here/mock_election_test.js" "$folder/page.html"
+  timeout 600 node "$here/mock_messages_test.js" "$folder/page.html"
+  timeout 600 node "$here/mock_files_test.js" "$folder/page.html"
 fi

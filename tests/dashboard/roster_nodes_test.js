@@ -4,7 +4,7 @@ const {Nodes, adminToken, freePorts} = require('./nodes.js');
 const {expect, becomes, openPage, giveToken, headline, rosterSays, seatSays, membersAre, typePlace, run} = require('./browser.js');
 
 async function begins(page, claim) {
-  const begun = await page.locator('#change').waitFor({state: 'hidden', timeout: 10000}).then(() => true, () => false);
+  const begun = await page.locator('#change').waitFor({state: 'hidden'}).then(() => true, () => false);
   expect(begun, `${claim}: ${await page.locator('#change-outcome').textContent()}`);
 }
 

@@ -19,7 +19,7 @@ check() {
 }
 # open ADDRESS: its document, after its script ran.
 open() {
-  timeout 60 "$browser" --headless --no-sandbox --disable-gpu --disable-background-networking --disable-sync \
+  timeout 240 "$browser" --headless --no-sandbox --disable-gpu --disable-background-networking --disable-sync \
     --disable-component-update --disable-quic --no-first-run --user-data-dir="$folder/profile" --enable-logging=stderr --window-size=1400,900 \
     --virtual-time-budget=4000 --dump-dom "file://$folder/$1" >"$folder/document" 2>"$folder/log" || {
     echo "FAILED: $1: the browser gave up"

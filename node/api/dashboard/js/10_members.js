@@ -2,6 +2,7 @@
 
 const staleAfter = 2000;       // ms without word from a member, then what is known of it is "last known"
 const pollEvery = 1000;        // ms, of a member whose WebSocket does not speak
+const answerWithin = 5000;     // ms; on a busy machine, much of that passes in this browser
 const socketBackoff = 8000;    // ms between attempts, where plain requests work and the WebSocket does not
 const eventsKept = 1000;
 
@@ -23,6 +24,7 @@ class Member {
     this.offset = null;        // browser's clock minus the member's
     this.events = new Map();   // number and time, to the event
     this.cursor = 0;
+    this.missedAfter = null;   // the cursor of a request for events that failed
     this.socket = null;
     this.socketTried = -Infinity;
     this.socketSpoke = -Infinity;
@@ -83,7 +85,7 @@ class Member {
     const [place] = path.split('?');
     if (shutOut() || forbidden.has(place)) throw new Error(`${path} takes another token`);
     const sent = closedCluster ? token : null;
-    const answer = await fetchWithToken(this.base + path, {signal: AbortSignal.timeout(1500), cache: 'no-store'});
+    const answer = await fetchWithToken(this.base + path, {signal: AbortSignal.timeout(answerWithin), cache: 'no-store'});
     if (place === '/v1/status') {
       this.refuses = answer.status === 401 || (answer.status === 403 && sent !== null);
       if (this.refuses) turnedAway(this, sent, await reasonIn(answer) || 'status ' + answer.status);
@@ -92,10 +94,18 @@ class Member {
     return answer.json();
   }
   async askEvents() {
+    const after = Math.min(this.missedAfter ?? Infinity, this.cursor);
+    this.missedAfter = null;
     try {
-      const page = await this.get('/v1/events?after=' + this.cursor);
+      const page = await this.get('/v1/events?after=' + after);
       for (const event of page.events) this.takeEvent(event);
-    } catch { /* it does not answer: its age says so, and the next word from it asks again */ }
+    } catch { this.missedAfter = Math.min(this.missedAfter ?? Infinity, after); }
+  }
+  // The WebSocket brings only what is new, so a request for the past is repeated until it is answered.
+  catchUp() {
+    if (this.missedAfter !== null) this.askEvents();
+    if (this.election.missedAfter !== null) this.election.askEvents();
+    if (this.files.missedEnded) this.files.askEnded();
   }
   async ask() {
     if (this.asking) return;
@@ -107,7 +117,7 @@ class Member {
       if (this.live && Date.now() - this.socketSpoke > 5000) this.hangUp();
       if (!this.socket && Date.now() - this.socketTried > socketBackoff) this.listen();
       else if (!this.live) this.askEvents();
-    } catch { /* as above */ } finally { this.asking = false; }
+    } catch { /* it does not answer: its age says so */ } finally { this.asking = false; }
   }
   listen() {
     if (!watched().includes(this) || !mayListen()) return;
@@ -191,6 +201,7 @@ function startAsking() {
     const now = Date.now();
     for (const member of watched()) {
       if (member.fresh(now)) member.roster.ask();
+      if (member.fresh(now) && member.live) member.catchUp();
       if (!member.live || now - member.socketSpoke > pollEvery * 1.5) member.ask();
     }
   }, pollEvery);

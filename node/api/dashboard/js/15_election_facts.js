@@ -7,6 +7,7 @@ class ElectionFacts {
     this.at = -Infinity;
     this.events = new Map();   // sequence and time, to the event
     this.cursor = 0;
+    this.missedAfter = null;   // the cursor of a request for events that failed
     this.ordered = null;       // {share, until}: the CPU this page ordered, until the member's words show it
   }
   fresh(now) { return this.status !== null && now - this.at <= staleAfter; }
@@ -33,11 +34,13 @@ class ElectionFacts {
   }
   async askEvents() {
     if (!this.runs()) return;
+    const after = Math.min(this.missedAfter ?? Infinity, this.cursor);
+    this.missedAfter = null;
     try {
-      const page = await this.member.get('/v1/election/events?after=' + this.cursor);
+      const page = await this.member.get('/v1/election/events?after=' + after);
       if (page.last < this.cursor) this.cursor = 0;   // its trail began anew
       for (const event of page.events) this.takeEvent(event);
-    } catch { /* as above */ }
+    } catch { this.missedAfter = Math.min(this.missedAfter ?? Infinity, after); }
   }
 }
 
@@ -59,9 +62,13 @@ function leaseLeft(member, now) {
   return left === null ? null : Math.max(0, left - (now - member.election.at));
 }
 // A prediction ends with the leader's office, often between two statuses: the event of the hand-over has kept it.
-function askedWith(member, after, upto) {
-  const asked = [...member.election.events.values()].filter((event) => event.kind === 'preemptive_election' && member.moment(event) > after && member.moment(event) <= upto);
-  return Math.max(0, ...asked.map((event) => event.fields.failure_permille));
+// An event that reaches the page late counts in the next sample.
+const sampledHandOvers = new Set();
+function askedWith(member) {
+  const isNew = ([key, event]) => event.kind === 'preemptive_election' && member.moment(event) > samples[0]?.at && !sampledHandOvers.has(`${member.id} ${key}`);
+  const asked = [...member.election.events].filter(isNew);
+  for (const [key] of asked) sampledHandOvers.add(`${member.id} ${key}`);
+  return Math.max(0, ...asked.map(([, event]) => event.fields.failure_permille));
 }
 // Of two minutes' history: whether somebody led, and how probable each follower held the leader's failure, in per cent.
 function electionSample(now) {
@@ -69,7 +76,7 @@ function electionSample(now) {
   for (const m of voters()) {
     const {leader, prediction} = m.election.status;
     const said = m.election.says('follower', now) && leader !== null ? prediction.probability : null;
-    const probability = Math.max(said, askedWith(m, samples.at(-1)?.at ?? now, now));
+    const probability = Math.max(said, askedWith(m));
     if (said !== null || probability > 0) failure.set(m.id, probability / 10);
   }
   return {coordinated: coordinatorsNow(now).length > 0, failure};

@@ -9,6 +9,7 @@ class FilesFacts {
     this.at = -Infinity;
     this.ended = [];           // fetches that came or were given up, the latest first
     this.asking = false;
+    this.missedEnded = false;  // `ended` may be out of date
   }
   fresh(now) { return this.status !== null && now - this.at <= staleAfter; }
   // As for messages: a node without files is not asked.
@@ -33,9 +34,10 @@ class FilesFacts {
     } catch { /* it does not answer: its age says so */ }
   }
   async askEnded() {
+    this.missedEnded = this.asking;
     if (!this.runs() || this.asking) return;
     this.asking = true;
-    try { this.ended = (await this.member.get('/v1/fetches')).ended; } catch { /* as above */ }
+    try { this.ended = (await this.member.get('/v1/fetches')).ended; } catch { this.missedEnded = true; }
     this.asking = false;
   }
 }
