@@ -577,7 +577,7 @@ class _Conflict(str):
     def located(self, cluster: Cluster[Any]) -> Iterator[_Json]:
         """Counts, for each notice, the later ones of its node and type."""
         for notice in self.notices:
-            kind = type(notice.value)
+            kind: Any = type(notice.value)
             for is_same in (operator.is_, operator.eq):  # the check may have made a copy
                 own = (one for one in reversed(cluster.notices(kind)) if one.node == notice.node)
                 if (later := next((i for i, one in enumerate(own) if is_same(one, notice)), None)) is not None:
@@ -1525,13 +1525,13 @@ def _outline(value: Any, parents: tuple[int, ...], room: list[int]) -> str:
         names = tuple(name for name in itertools.islice(getattr(value, "__dict__", ()), 32) if name[0] != "_")
     if not names and not isinstance(value, (*_COLLECTIONS, collections.deque)):
         if " at 0x" in (text := repr(value)):  # an address differs between runs
-            return kind.__name__
+            return type(value).__name__
         return text if len(text) <= 400 else repr(text[:397] + "...")
     is_folded = room[0] <= 0 or len(parents) == 6 or id(value) in parents
     parents += (id(value),)
     if names:
         if is_folded:
-            return kind.__name__ + "(...)"
+            return f"{kind.__name__}(...)"
         room[0] -= len(names)
         fields = [f"{name}={_outline(getattr(value, name), parents, room)}" for name in names]
         return f"{kind.__name__}({', '.join(fields)})"
