@@ -11,6 +11,17 @@ from project import PROGRAM, ROOT, Project
 
 
 class Package(Project):
+    def test_the_package_leaves_the_name_plots_to_its_users(self):
+        self.write("plots.py", "mine = True")
+        (self.folder / "other").mkdir()
+        for name, source in (("site", [ROOT]), ("editable", ["--editable", ROOT])):
+            subprocess.run([sys.executable, "-m", "pip", "install", "--quiet", "--no-index", "--no-deps",
+                            "--no-compile", "--target", self.folder / name, *source], check=True, capture_output=True)
+            start = f"import site; site.addsitedir({str(self.folder / name)!r}); import lockstep; "
+            for folder, rest in ((".", "import plots; assert plots.mine"),
+                                 ("other", "from plots import lockstep as old; assert old.run is lockstep.run")):
+                subprocess.run([sys.executable, "-B", "-c", start + rest], cwd=self.folder / folder, check=True)
+
     def test_the_installed_package_finds_shrinks_and_repeats_a_bug(self):
         subprocess.run([sys.executable, "-m", "pip", "install", "--quiet", "--no-index", "--no-deps", "--no-compile",
                         "--target", self.folder / "site", ROOT], check=True, capture_output=True)
@@ -18,7 +29,7 @@ class Package(Project):
         self.enterContext(mock.patch.dict(os.environ, self.environment, LOCKSTEP_PROGRAM=PROGRAM))
         import lockstep
         import lockstep_testing
-        from plots import installation
+        from lockstep_plots import installation
         self.assertEqual((installation.ROOT, os.path.dirname(lockstep_testing.__file__)), (ROOT, f"{self.folder}/site"))
 
         self.protocol("""

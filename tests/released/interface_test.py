@@ -161,7 +161,8 @@ class Interface:
         if name.startswith("distribution "):
             return self.wheel.name.startswith(name.split()[1] + "-")
         module = name.partition(".")[0]
-        is_packed = {f"{module}.py", f"{module}/__init__.py"} & set(zipfile.ZipFile(self.wheel).namelist())
+        files = {f"{module}.py", f"{module}/__init__.py", name.replace(".", "/") + ".py"}
+        is_packed = files & set(zipfile.ZipFile(self.wheel).namelist())
         return is_packed and (name == module or self.python(name))
 
     def go(self, name):
