@@ -2,7 +2,7 @@
 
 import pathlib
 
-from . import results, run_folder, spec
+from . import labels, results, run_folder, spec
 from .errors import BadSpec
 from .installation import COMMAND
 from .kinds.roles import COLOURS, MOST_LANES
@@ -13,7 +13,7 @@ def what_is(path):
     path = pathlib.Path(path)
     if results.run_at(path):
         return "run"
-    if path.is_dir() or path.suffix != ".json":
+    if path.is_dir() or path.suffix.lower() != ".json":
         return "table"
     content = spec.parse_json(path)
     if isinstance(content, dict):
@@ -42,7 +42,7 @@ def for_run(folder, kind):
         raise BadSpec(f"{folder}: a run is drawn as messages, over_time, roles or heat, not as {kind}")
     name = f"{run.scenario['protocol']}-{pathlib.Path(run.manifest['scenario_file']).stem}"
     few = kind == "heat" and "regions" in run.scenario.get("network", {})
-    return f"{name}-{kind}", {"kind": kind, "title": run.scenario.get("title", ""),
+    return f"{name}-{kind}", {"kind": kind, "title": labels.literal(run.scenario.get("title", "")),
                               "size": "column" if few else "page"}
 
 
@@ -50,5 +50,5 @@ def for_matrix(path):
     content = spec.parse_json(path)
     wide = len(content.get("regions", ())) > 5
     return f"{pathlib.Path(path).stem}-heat", {
-        "kind": "heat", "title": content.get("title", "Faults by phase"), "log": "coverage" in content,
-        "size": "page" if wide else "column"}
+        "kind": "heat", "title": labels.literal(str(content.get("title", "Faults by phase"))),
+        "log": "coverage" in content, "size": "page" if wide else "column"}

@@ -39,7 +39,7 @@ def of(paths: Sequence[results.Place], asked: dict[str, Any]) -> tuple[str, dict
     made = placed(files[0], axes, {"value": column} | asked | {"kind": kind})
     titles = {file.scenario.get("title", file.name) for file in files}
     name = (files[0].name or "runs") if len({file.name for file in files}) == 1 else "sweeps"
-    return f"{name}-{column}", {"title": titles.pop() if len(titles) == 1 else "",
+    return f"{name}-{column}", {"title": labels.literal(titles.pop()) if len(titles) == 1 else "",
                                 "size": "page" if "panels" in made else "column"} | made
 
 
@@ -57,7 +57,8 @@ def of_saturation(paths: Sequence[results.Place], first: results.TableFile, aske
         if free and axis not in apart and tables.varies_within(table.frame, axis, apart):
             made[free[0]] = axis
             apart.append(axis)
-    return {"title": first.scenario.get("title", ""), "size": "page" if "panels" in made else "column"} | made
+    return {"title": labels.literal(first.scenario.get("title", "")),
+            "size": "page" if "panels" in made else "column"} | made
 
 
 def candidates_of(files: list[results.TableFile], asked: dict[str, Any]) -> list[str]:

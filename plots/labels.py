@@ -1,7 +1,10 @@
 """What an axis is called where its spec does not say. An instant never reads like a duration."""
 
 import dataclasses
+import json
 import re
+import textwrap
+from typing import Mapping
 
 from . import tables, units
 from .spec import Quantity
@@ -11,6 +14,28 @@ OLDER_INSTANTS = ("first_leader_ms", "stable_leader_ms", "last_coordinator_ms")
 WORDS = {"availability": "availability, share of time", "success_share": "share of operations ok",
          "leaderless_ms": "time without a leader", "most_reached_by_a_query": "peers reached",
          "setup.orders[0].ttl": "TTL (hops)"}
+RANGE_DOTS = re.compile(r"((?<![\w.])\d+(?:\.\d+)? ?[^\W\d]*)\.\.(?=\d)")
+ESCAPED_DOLLAR = "\ue024"  # one private character stands for the two, so that no cut separates them
+
+
+def literal(text: str) -> str:
+    """Keeps matplotlib from reading a text of the data as a formula. Only a spec may contain formulas."""
+    return text.replace("$", r"\$")
+
+
+def unescaped(text: str) -> str:
+    """Undoes literal(), for texts that matplotlib does not draw."""
+    return text.replace(r"\$", "$")
+
+
+def wrapped(text: str, width: int, break_long_words: bool = True) -> str:
+    lines = textwrap.fill(text.replace(r"\$", ESCAPED_DOLLAR), width, break_long_words=break_long_words)
+    return lines.replace(ESCAPED_DOLLAR, r"\$")
+
+
+def shortened(text: str) -> str:
+    whole = text.replace(r"\$", ESCAPED_DOLLAR)
+    return text if len(whole) <= 26 else f"{whole[:12]}…{whole[-12:]}".replace(ESCAPED_DOLLAR, r"\$")
 
 
 def kind_of(table: tables.Table, column: str) -> str:
@@ -27,7 +52,7 @@ def kind_of(table: tables.Table, column: str) -> str:
 
 def of_column(column: str) -> str:
     """config.election_timeout is an election timeout."""
-    return str(units.of_column(re.sub(r"^(config|values|workload|setup\.\w+\[0\])\.", "", column))[0])
+    return literal(units.of_column(re.sub(r"^(config|values|workload|setup\.\w+\[0\])\.", "", column))[0])
 
 
 def complete(table: tables.Table, quantity: Quantity, unit_of_cells: str = "") -> Quantity:
@@ -40,7 +65,8 @@ def complete(table: tables.Table, quantity: Quantity, unit_of_cells: str = "") -
 def by_itself(table: tables.Table, quantity: Quantity, unit: str) -> tuple[str, str]:
     column = quantity.column
     if quantity.broke is not None:
-        return "share of runs that broke " + (" or ".join(f"“{rule}”" for rule in quantity.broke) or "a rule"), ""
+        rules = " or ".join(f"“{literal(rule)}”" for rule in quantity.broke)
+        return f"share of runs that broke {rules or 'a rule'}", ""
     kind, label = kind_of(table, column), of_column(column)
     if quantity.above is not None:
         beyond = "after" if kind == "instant" else "above"
@@ -59,8 +85,18 @@ def by_itself(table: tables.Table, quantity: Quantity, unit: str) -> tuple[str, 
     return WORDS.get(column, label), scaled
 
 
-def of_value(text: str) -> str:
-    """A value of an axis as it is printed: 150–300 ms; n4, n5."""
-    if re.match(r'\[["\[\]{\d]|\{["}]', text):
+def is_collection(text: str) -> bool:
+    """Whether the text is a list or an object in JSON, as a sweep writes the values of some axes."""
+    try:
+        return text.startswith(("[", "{")) and isinstance(json.loads(text), (list, dict))
+    except ValueError:
+        return False
+
+
+def of_value(text: str, names: Mapping[str, str] | None = None) -> str:
+    """A value of an axis as it is printed: 150–300 ms; n4, n5. `names` are the names that the spec gives to values."""
+    is_given = names is not None and text in names.values()
+    if is_collection(text):
         text = re.sub(r"([,:])", r"\1 ", text[1:-1].replace('"', "")) or "none"
-    return re.sub(r"(?<=\w)\.\.(?=\d)", "–", text).replace("${", r"\${")
+    text = RANGE_DOTS.sub(r"\1–", text)
+    return text.replace("${", r"\${") if is_given else literal(text)

@@ -22,7 +22,7 @@ def of(path):
     path = pathlib.Path(path)
     if results.run_at(path):
         return of_run(run_folder.RunFolder(path))
-    if path.suffix != ".json":
+    if path.suffix.lower() != ".json":
         return None
     content = parse_json(path)
     if isinstance(content, dict) and "coverage" in content:

@@ -7,7 +7,6 @@ import os
 import pathlib
 import re
 import shlex
-import textwrap
 import types
 
 import matplotlib
@@ -17,7 +16,7 @@ import pyparsing
 from matplotlib import ticker
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 
-from . import csv_cell, installation, style
+from . import csv_cell, installation, labels, style
 from .errors import BadSpec, CannotWrite, why
 from .installation import COMMAND
 from .kinds import Drawn, common
@@ -48,8 +47,8 @@ def laid_out(spec: Spec, drawn: Drawn, module: types.ModuleType) -> matplotlib.f
     style.use()
     width = (style.COLUMN_MM if spec["size"] == "column" else style.PAGE_MM) * MM
     letters = int(width * 72 / (CAPTION_SIZE * 0.56))
-    caption = textwrap.wrap(caption_of(spec, drawn).replace(" %", "\u00a0%"), letters) if spec["caption"] else []
-    title = textwrap.wrap(spec.title, int(width * 72 / (9 * 0.6))) if spec["caption"] else []
+    caption, title = (labels.wrapped(text, most).splitlines() if spec["caption"] else [] for text, most in (
+        (escaped_caption(spec, drawn).replace(" %", "\u00a0%"), letters), (spec.title, int(width * 72 / (9 * 0.6)))))
     below = LINE_INCHES * len(caption) + 0.05 if caption else 0
     above = (0.17 * len(title) + 0.06) if title else 0.02
     body = getattr(module, "height", common.height)(spec, drawn, width)
@@ -81,10 +80,10 @@ def fit_names(made: matplotlib.figure.Figure) -> float:
     names = [label.get_text() for label in first.get_xticklabels()]
     room = (made.get_figwidth() / across - 0.65) / len(names)  # the y axis takes the rest
     slant = {"rotation": 40, "ha": "right", "rotation_mode": "anchor"} if room > 0.17 else {"rotation": 90}
-    for texts, look in ((names, {}), ([textwrap.fill(name, max(1, int(room * 16)), break_long_words=False)
+    for texts, look in ((names, {}), ([labels.wrapped(name, max(1, int(room * 16)), break_long_words=False)
                                        for name in names], {}),
-                        ([re.sub(r"(?<=–)|[ _]", "\n", name, count=2) for name in names], {}),
-                        ([name if len(name) <= 26 else f"{name[:12]}…{name[-12:]}" for name in names], slant)):
+                        ([re.sub(r"(?<=–)|(?<=[^_]_)(?=[^_])| ", "\n", name, count=2) for name in names], {}),
+                        ([labels.shortened(name) for name in names], slant)):
         for axes in made.axes:
             boxes = [label.get_window_extent(renderer) for label in axes.set_xticklabels(texts, **look)]
         if max(box.width for box in boxes) / made.dpi <= room - 0.03:
@@ -103,7 +102,7 @@ def fit_labels(made):
                 letters = int(len(label.get_text()) * room / length)
                 name, bracket, unit = label.get_text().partition(" (")
                 whole = name + bracket + unit.replace(" ", "\0")  # a unit stays in one line
-                label.set_text(textwrap.fill(whole, max(letters, 10), break_long_words=False).replace("\0", " "))
+                label.set_text(labels.wrapped(whole, max(letters, 10), break_long_words=False).replace("\0", " "))
     settle(made)
 
 
@@ -116,14 +115,18 @@ def settle(made):
         axes.set_position([round(value, 6) for value in axes.get_position(original=True).bounds])
 
 
-def caption_of(spec, drawn):
+def caption_of(spec: Spec, drawn: Drawn) -> str:
+    return labels.unescaped(escaped_caption(spec, drawn))
+
+
+def escaped_caption(spec: Spec, drawn: Drawn) -> str:
     pooled = f". Pooled over {' and '.join(drawn.pooled)}" if drawn.pooled else ""
-    return drawn.caption + pooled + (f". {spec['note']}" if spec["note"] else "") + "."
+    return labels.literal(drawn.caption + pooled) + (f". {spec['note']}" if spec["note"] else "") + "."
 
 
 def latex(spec: Spec, drawn: Drawn, name: str) -> str:
     """A float for a figure without title and caption, which says both."""
-    title = spec.title + ("" if not spec.title else " " if spec.title[-1] in ".?!" else ". ")
+    title = labels.unescaped(spec.title) + ("" if not spec.title else " " if spec.title[-1] in ".?!" else ". ")
     caption = (title + caption_of(spec, drawn)).translate(str.maketrans(LATEX))
     kind = "figure" if spec["size"] == "column" else "figure*"
     return (f"\\begin{{{kind}}}\n  \\centering\n  \\includegraphics[width=\\linewidth]{{{name}}}\n"
@@ -132,7 +135,7 @@ def latex(spec: Spec, drawn: Drawn, name: str) -> str:
 
 def metadata(kind, spec, drawn, command):
     """Title, caption and command, by the names that the format has for them."""
-    title, caption = spec.title or spec.kind, caption_of(spec, drawn)
+    title, caption = labels.unescaped(spec.title) or spec.kind, caption_of(spec, drawn)
     if kind == "svg":
         return {"Date": None, "Title": title, "Description": f"{caption} Made by: {command}"}
     if kind == "pdf":
@@ -147,9 +150,9 @@ def write(made, spec, drawn, stem, formats, command):
     try:
         stem.parent.mkdir(parents=True, exist_ok=True)
         for kind in formats:
-            data = metadata(kind, spec, drawn, command)
+            data = metadata(kind.lower(), spec, drawn, command)
             paths.append(_whole(beside(stem, kind), lambda path, kind=kind, data=data: made.savefig(
-                path, format=kind, metadata=data)))
+                path, format=kind.lower(), metadata=data)))
         paths.append(write_csv(drawn.table, beside(stem, "csv")))
         paths.append(_whole(beside(stem, "cmd"), lambda path: path.write_text(command + "\n")))
         if not spec["caption"]:

@@ -57,7 +57,7 @@ def of(table: tables.Table, x: Quantity) -> Places:
     names = list(dict.fromkeys(x.names.get(text, text) for text in values))
     # The unit is said once, in the label, which leaves room for the numbers.
     unit = unit_of(values) if ordered and not x.names else ""
-    ticks = ["–".join(f"{end:g}" for end in dict.fromkeys(ends[name])) if unit else labels.of_value(name)
+    ticks = ["–".join(f"{end:g}" for end in dict.fromkeys(ends[name])) if unit else labels.of_value(name, x.names)
              for name in names]
     at = texts.map({text: names.index(x.names.get(text, text)) for text in values}).to_numpy(dtype=float)
     return Places(at, labels.complete(table, x, unit), names, ticks, ordered)

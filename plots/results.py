@@ -84,6 +84,15 @@ class TableFile:
         return pd.DataFrame({column: self._read[column] for column in here}
                             | {name: self._read[column] for name, column in spelled.items()})
 
+    def cells(self, name: str) -> pd.Series:
+        """One of its columns as texts."""
+        column = table_layout.find_column(self.header, name)
+        if self.columns([name])[name].dtype == object:
+            return self._read[column]
+        self.saved.text.seek(0)
+        return pd.read_csv(self.saved.text, usecols=[column], keep_default_na=False, na_values=[""], index_col=False,
+                           dtype=str)[column]
+
 
 def steps_of(path: str) -> list[str]:
     return re.findall(r"[^.\[\]]+", path)

@@ -8,6 +8,7 @@ import difflib
 import json
 import math
 import re
+import unicodedata
 from typing import Any
 
 from . import closed_forms, saved_table, units
@@ -121,7 +122,9 @@ class Reader:
         value = self.take(key, {})
         if not isinstance(value, dict):
             self.fail(key, "expected an object, as in {\"key\": …}")
-        return value
+        # The keys name values of a table, which has its accents in this form.
+        return {unicodedata.normalize("NFC", name) if isinstance(name, str) else name: own
+                for name, own in value.items()}
 
     def list(self, key, default=()):
         value = self.take(key, list(default))

@@ -7,6 +7,7 @@ import collections
 import math
 import re
 import string
+import unicodedata
 from typing import Sequence
 
 from . import units
@@ -25,8 +26,9 @@ FOLDED = str.maketrans(string.ascii_uppercase + " -", string.ascii_lowercase + "
 
 
 def name_key(name: str) -> str:
-    """Equal for names that differ only in ASCII letter case, or in spaces and hyphens for underscores."""
-    return name.translate(FOLDED)
+    """Equal for names that differ only in ASCII letter case, in spaces and hyphens for underscores, or in how their
+    accents are encoded."""
+    return unicodedata.normalize("NFD", name).translate(FOLDED)
 
 
 def find_column(names: Sequence[str], name: str) -> str | None:

@@ -3,6 +3,7 @@
 import dataclasses
 import json
 import pathlib
+import unicodedata
 
 import numpy as np
 import pandas as pd
@@ -23,10 +24,11 @@ class Table:
     axes: list[str]  # of any of the sweeps, and SWEEP
 
 
-def read(paths, wanted):
+def read(paths, wanted, as_written=()):
     """The columns `wanted` (and axes, seed and verdict, where they are) of all tables, one below the other.
 
-    What a table has no column for is taken from its scenario, as `protocol`.
+    What a table has no column for is taken from its scenario, as `protocol`. The columns `as_written` hold names,
+    so that 1.10 and 007 are not read as numbers.
     """
     named = results.named_tables(paths)
     files, names = [file for _, file in named], list(dict.fromkeys(name for name, _ in named))
@@ -35,6 +37,8 @@ def read(paths, wanted):
     columns, frames = [*wanted, *axes, *(("seed", "verdict") if of_runs else ())], []
     for name, file in named:
         frame = file.columns(columns)
+        if not of_runs:  # a sweep writes each number in one way
+            frame = frame.assign(**{column: file.cells(column) for column in as_written if column in frame})
         if SWEEP not in frame:
             frame[SWEEP] = pd.Categorical.from_codes(np.full(len(frame), names.index(name)), names)
         for column in (column for column in columns if column not in frame):
@@ -47,6 +51,10 @@ def read(paths, wanted):
     frame = pd.concat(frames, ignore_index=True) if len(frames) > 1 else frames[0]
     if frame.empty:
         raise NoInput(f"{', '.join(str(file.path) for file in files)}: no rows; run the sweep again")
+    for column in frame.select_dtypes(object):
+        if respelled := {text: composed(text) for text in frame[column].unique()
+                         if isinstance(text, str) and text != composed(text)}:
+            frame[column] = frame[column].replace(respelled)
     return Table(frame, files, of_runs, any(file.saved.decimal_comma for file in files), axes)
 
 
@@ -86,9 +94,14 @@ def values_of(frame, columns):
     return "; ".join(f"{c} has {', '.join(sorted(set(texts(frame[c])))[:12])}" for c in columns)
 
 
+def composed(text: str) -> str:
+    """The same text whether its accents are stored as parts of their letters or as characters of their own."""
+    return unicodedata.normalize("NFC", text)
+
+
 def as_text(value):
     if isinstance(value, str):
-        return value
+        return composed(value)
     if isinstance(value, float) and value.is_integer():
         value = int(value)
     return json.dumps(value, separators=(",", ":"))

@@ -16,12 +16,18 @@ RATIO = re.compile(rf"({PLAIN}) */({PLAIN})", re.ASCII)
 NOTHING = {"", "nan", "na", "n/a", "#n/a", "null"}
 
 
+def of_identifier(name: str) -> str:
+    """With spaces for the underscores between words."""
+    return re.sub(r"(?<=[^_])_(?=[^_])", " ", name)
+
+
 def of_column(name):
     """(label, unit) of a column such as latency_p99_ms."""
-    for suffix, unit in SUFFIXES:
-        if name.endswith(suffix):
-            return name.removesuffix(suffix).replace("_", " "), unit
-    return name.replace("_", " ").replace(".", " "), ""
+    suffix, unit = next((pair for pair in SUFFIXES if name.endswith(pair[0])), ("", ""))
+    label = name.removesuffix(suffix)
+    if " " in label:  # a person has written it for people
+        return label, unit
+    return of_identifier(label if unit else re.sub(r"\.(?=\D)", " ", label)), unit
 
 
 def number(text, decimal_comma=False):

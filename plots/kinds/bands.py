@@ -25,7 +25,8 @@ def draw(figure, spec, drawn):
                      linewidth=0 if ordered else 8)
             if spec["bars"] == "interval":
                 common.bars(axes, at, own["low"], own["high"], color=colour)
-            axes.plot(at, own["q0.5"], color=colour, linestyle=dash if ordered else "none", marker=marker, label=name)
+            axes.plot(at, own["q0.5"], color=colour, linestyle=dash if ordered else "none", marker=marker,
+                      label=common.legend_name(name, spec["by"]))
     for axes in figure.axes:
         along.name_axes(axes, drawn)
     common.legend(figure, spec["by"])

@@ -52,7 +52,7 @@ def draw(figure, spec, drawn):
     for axes, boxes in common.panels(figure, spec, drawn):
         draw_boxes(axes, spec, drawn, boxes, names)
     for axes in figure.axes:
-        common.name_places(axes, [labels.of_value(name) for name in names])
+        common.name_places(axes, [labels.of_value(name, spec["by"].names) for name in names])
         axes.set_xlabel(spec["by"].label or labels.of_column(spec["by"].column))
         common.axis(axes, "y", drawn.extra["value"])
     common.legend(figure)

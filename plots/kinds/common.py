@@ -1,6 +1,5 @@
 """What several kinds do alike."""
 
-import textwrap
 from typing import Any, Iterator, Sequence
 
 import numpy as np
@@ -19,11 +18,14 @@ from . import Drawn
 MOST_PANELS = 12
 MOST_IN_LEGEND = 32  # so many look different
 MARGIN = 8  # points left free beside a legend
+UNHIDE = "\u200b"  # matplotlib leaves a label out of the legend if it begins with an underscore
 
 
 def load(spec, sources):
     value = [spec["value"].column] if spec["value"] else []
-    table = tables.read(sources, [*value, *spec.axes(), *spec["where"]])
+    wanted = [*value, *spec.axes(), *spec["where"]]
+    series = [own for own in spec.fields.values() if isinstance(own, Series) and not own.names]
+    table = tables.read(sources, wanted, [own.column for own in series if wanted.count(own.column) == 1])
     return tables.where(table, spec["where"], spec.file) if spec["where"] else table
 
 
@@ -110,8 +112,8 @@ def panels(figure: Figure, spec: Spec, drawn: Drawn) -> list[tuple[Axes, pd.Data
     for place, (name, rows) in enumerate(drawn.table.groupby("panel", sort=False), 1):
         first = found[0][0] if found else None
         axes = figure.add_subplot(*grid, place, sharex=first, sharey=first)
-        axes.set_title(textwrap.fill(f"{title}{': ' if title else ''}{labels.of_value(name)}",
-                                     30 if grid[1] == 3 else 46), fontsize=8)
+        axes.set_title(labels.wrapped(f"{title}{': ' if title else ''}{labels.of_value(name, spec['panels'].names)}",
+                                      30 if grid[1] == 3 else 46), fontsize=8)
         found.append((axes, rows))
     return found
 
@@ -151,10 +153,15 @@ def plain_ticks(axis):
         axis.set_minor_formatter(ticker.NullFormatter())
 
 
+def legend_name(name: str, series: Series | None = None) -> str:
+    """The label of a line or an area that is named after a value of the data."""
+    return UNHIDE * name.startswith("_") + labels.of_value(name, series.names if series else None)
+
+
 def legend(figure, series=None, handles=None):
     """Above the axes, where it hides nothing: in one line, or in as many as it needs. output.figure() makes room."""
     handles = handles or [handle for axes in figure.axes for handle in axes.get_legend_handles_labels()[0]]
-    named = {textwrap.fill(labels.of_value(handle.get_label()), 52): handle for handle in handles}
+    named = {labels.wrapped(handle.get_label(), 52): handle for handle in handles}
     title, names = title_of(series), list(named)[:MOST_IN_LEGEND]
     if len(named) > len(names):
         title += f" (the first {len(names)} of {len(named)})"
@@ -164,6 +171,8 @@ def legend(figure, series=None, handles=None):
         made = figure.legend([named[name] for name in names], names, ncols=columns, loc="upper center",
                              title=title or None, title_fontsize=7, borderaxespad=0, borderpad=0.2, labelspacing=0.3,
                              columnspacing=1.2, handlelength=2.2, handletextpad=0.5)
+        for text in made.get_texts():
+            text.set_text(text.get_text().removeprefix(UNHIDE))
         if columns == 1 or made.get_window_extent(renderer).width <= room:
             return
         made.remove()

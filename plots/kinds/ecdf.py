@@ -39,7 +39,7 @@ def draw(figure, spec, drawn):
             colour, dash, _ = looks[name]
             x = np.concatenate([own["x"].iloc[:1], own["x"]])
             share = np.concatenate([[0.0], own["share"]])
-            axes.step(x, share, where="post", color=colour, linestyle=dash, label=name)
+            axes.step(x, share, where="post", color=colour, linestyle=dash, label=common.legend_name(name, spec["by"]))
             if spec["bars"] == "interval":
                 few = own.groupby(np.ceil(own["share"] * SHADE_STEPS)).tail(1)
                 axes.fill_between(few["x"], few["low"], few["high"], step="post", color=colour, alpha=0.18, linewidth=0)

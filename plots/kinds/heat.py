@@ -59,8 +59,9 @@ def draw(figure, spec, drawn):
     image = axes.imshow(cells, cmap=style.HEAT, norm="log" if positive else "linear", aspect="auto")
     short_names = max(map(len, columns)) * len(columns) <= 28
     slant = {} if short_names else {"rotation": 40, "ha": "right", "rotation_mode": "anchor"}
-    axes.set_xticks(range(len(columns)), map(labels.of_value, columns), **slant)
-    axes.set_yticks(range(len(rows)), map(labels.of_value, rows))
+    across, down = (spec[key].names if spec[key] else None for key in ("columns", "rows"))
+    axes.set_xticks(range(len(columns)), [labels.of_value(name, across) for name in columns], **slant)
+    axes.set_yticks(range(len(rows)), [labels.of_value(name, down) for name in rows])
     axes.grid(False)
     axes.tick_params(length=0)
     for side in axes.spines.values():

@@ -60,7 +60,8 @@ def draw(figure, spec, drawn):
             (colour, dash, marker), at = looks[name], drawn.extra["at"][own.index] + aside(drawn, name)
             common.bars(axes, at, own["low"], own["high"], color=colour)
             axes.plot(at, own["y"], color=colour, linestyle=dash if joined else "none", marker=marker,
-                      label=name or (drawn.extra["value"].label if curves else ""), zorder=3)
+                      label=common.legend_name(name, spec["by"]) or (drawn.extra["value"].label if curves else ""),
+                      zorder=3)
     for axes in figure.axes:
         name_axes(axes, drawn)
     common.legend(figure, spec["by"])

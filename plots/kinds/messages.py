@@ -5,7 +5,7 @@ from typing import Sequence
 import pandas as pd
 from matplotlib.figure import Figure
 
-from .. import run_folder, statistics, style, tables
+from .. import run_folder, statistics, style, tables, units
 from ..errors import NoInput
 from ..results import Place
 from ..spec import Spec
@@ -43,7 +43,7 @@ def draw(figure: Figure, spec: Spec, drawn: Drawn) -> None:
     edges = [*drawn.table["from_s"], len(drawn.table) * drawn.extra["width"]]
     for kind, (colour, dash, _) in zip(drawn.table.columns[1:], style.series_looks()):
         axes.stairs(drawn.table[kind], edges, color=colour, linestyle=dash, linewidth=1.2,
-                    label=kind.replace("_", " "))
+                    label=common.legend_name(units.of_identifier(kind)))
     axes.set(xlim=(0, edges[-1]), xlabel=over_time.TIME, ylabel="messages sent in a window",
              yscale="log" if spec["log"] else "linear")
     over_time.shade((axes,), drawn.extra)

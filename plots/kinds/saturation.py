@@ -70,7 +70,7 @@ def draw(figure: Figure, spec: Spec, drawn: Drawn) -> None:
             common.bars(axes, own["throughput"], own["low"], own["high"], color=colour)
             common.bars(axes, own["latency"], own["throughput_low"], own["throughput_high"], across=True, color=colour)
             axes.plot(own["throughput"], own["latency"], color=colour, linestyle=dash, marker=marker, markersize=3,
-                      label=name, zorder=3)
+                      label=common.legend_name(name, spec["by"]), zorder=3)
     for axes in figure.axes:
         axes.xaxis.set_major_locator(ticker.MaxNLocator(4, steps=[1, 2, 2.5, 5, 10]))
         common.axis(axes, "x", drawn.extra["throughput"])

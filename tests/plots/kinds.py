@@ -3,7 +3,9 @@
 import json
 import math
 
-from plots import output
+from matplotlib.text import Text
+
+from plots import kinds, output
 from plots.kinds import box
 from plots.spec import read
 
@@ -183,5 +185,33 @@ def check_labels(checks, scratch, program):
                 shown.get_text())
 
 
+def drawn_texts(written, table):
+    """What the figure shows as plain text, and what it shows as formulas."""
+    spec = read("", written)
+    module = kinds.module(spec.kind)
+    made = output.figure(spec, module.data(spec, [table]), module)
+    shown = [text._preprocess_math(text.get_text()) for text in made.findobj(Text)]
+    return ([text.replace("\n", " ") for text, is_math in shown if is_math == wanted] for wanted in (False, True))
+
+
+def check_names(checks, scratch, program):
+    """Names from the data appear as they are written; a spec's own texts may be formulas."""
+    table, column, value = scratch / "names.csv", "_plan in $ or $", "$ per $"
+    names = ["_base", "$5 or $10", "$a_b_c$", r"a\$b", "[1] x", "v1..2"]
+    table.write_text(f"{column},version,n,{value}\n" + "".join(
+        f"{name},{version},{n},{n + 1}\n" for name in names for n, version in enumerate(("1.1", "1.10", "007"))))
+    for kind, keys in (("lines", {"by": column, "x": "n"}), ("bands", {"by": column, "x": "n"}), ("ecdf", {"by": column}),
+                       ("lines", {"x": column}), ("box", {"by": column}), ("heat", {"rows": column, "columns": "n"}),
+                       ("ecdf", {"panels": column})):
+        plain, formulas = drawn_texts({"kind": kind, "value": value, "size": "page"} | keys, table)
+        shown = {part for text in plain for part in text.split(": ")}
+        checks.equal(({*names, column, value} - shown, formulas), (set(), []), f"names in {kind} with {keys}")
+    plain, _ = drawn_texts({"kind": "box", "value": value, "by": "version"}, table)
+    checks.that({"1.1", "1.10", "007"} <= set(plain), "names that look like numbers", plain)
+    _, formulas = drawn_texts({"kind": "ecdf", "title": "$n^2$", "value": value,
+                               "by": {"column": column, "names": {"_base": "$f_0$"}}}, table)
+    checks.equal(sorted(formulas), ["$f_0$", "$n^2$"], "formulas in a spec")
+
+
 CHECKS = (check_ecdf, check_bands, check_box, check_lines, check_heat, check_matrices,
-          check_run, check_truths, check_labels)
+          check_run, check_truths, check_labels, check_names)
