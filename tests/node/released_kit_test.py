@@ -245,7 +245,7 @@ def check_plot(folder, spec, table):
         return
     released = list(csv.DictReader(table.read_text().splitlines()))
     table.unlink()
-    done = subprocess.run([sys.executable, "-B", "-m", "plots", "plot", spec, "-o", table.with_suffix(".svg")],
+    done = subprocess.run([sys.executable, "-B", "-m", "plots", "plot", spec, "--format=svg", "--out", table.parent],
                           cwd=folder, env=os.environ | {"PYTHONPATH": str(DATA.parents[2])}, capture_output=True)
     check(done.returncode == 0 and includes(list(csv.DictReader(table.read_text().splitlines())), released),
           f"{spec} plots the released numbers", done)
