@@ -15,6 +15,16 @@ struct Ping {
   LOCKSTEP_FIELDS(Ping);
 };
 
+// Comparisons overlook this count, and copies lose it unless they are `exact`.
+template <bool exact>
+struct HiddenCount {
+  HiddenCount() = default;
+  HiddenCount(const HiddenCount& other) : value(exact ? other.value : 0) {}
+  HiddenCount& operator=(const HiddenCount&) = default;
+  bool operator==(const HiddenCount&) const { return true; }
+  int value = 0;
+};
+
 struct Pinged {
   struct Alphabet : DefaultAlphabet {
     using Message = Ping;
@@ -30,6 +40,8 @@ struct Pinged {
   ChoiceSource choices;
   std::uint32_t input = 0;
   bool bad = false;
+  HiddenCount<false> uncopied = {};
+  HiddenCount<true> uncompared = {};
   LOCKSTEP_FIELDS(Pinged, input, bad);
 
   void step(Instant, const Event<Alphabet>& event, Effects<Alphabet>& out) {
@@ -44,6 +56,8 @@ struct Pinged {
     const std::string& mode = config.mode;
     assert(mode != "assert");
     if (mode == "choice") return choices.pick(constant) == 30 && input == 1;
+    if (++uncopied.value == 2 && mode == "copy") return true;
+    if (++uncompared.value == 2 && mode == "comparison") return true;
     if (mode == "rand") return std::rand() == 7;
     if (mode == "device") return std::random_device()() == 7;
     if (mode == "time") return std::time(nullptr) == 7;

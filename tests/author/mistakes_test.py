@@ -53,6 +53,11 @@ class Mistakes(Case):
         self.assertIn("from the same state", self.search("thread_local", 3))
         self.assertIn("in two processes", self.search("first", 3))
 
+    def test_state_that_copies_or_comparisons_leave_out(self):
+        for mode in ("copy", "comparison"):
+            self.assertIn("never bad", self.violation({"protocol": "mistakes", "config": {"mode": mode}}))
+            self.assertIn("than on its copies", self.search(mode, 3))
+
     def test_all_members_of_a_monitor_count(self):
         self.assertEqual(self.search("order", 1)["violations"][0]["text"], "reversed")
 
