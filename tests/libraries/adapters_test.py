@@ -7,6 +7,7 @@ import contextlib
 import io
 import json
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -97,7 +98,21 @@ class Etcd(Adapter, Project):
     later = {"joint_left_twice": False, "retried_read": True, "removed_leader_reads": True}
 
     def test_the_adapter_is_short(self):
-        self.assert_shorter_than("etcd_adapter.go", 250)
+        self.assert_shorter_than("etcd_adapter.go", 290)
+
+    def test_a_lost_snapshot_is_reported_as_a_failure(self):
+        """After a reported success, the leader would send the entries that follow the snapshot."""
+        self.scenario(protocol=self.program, nodes=3, duration="8 s", faults=[
+            {"at": "0 s", "isolate": "n3", "for": "4 s"},
+            {"at": "3 s", "put": {"who": "leader", "key": "x", "value": "1"}},
+            {"at": "3.5 s", "compact": "leader"},
+            {"at": "3.6 s", "put": {"who": "leader", "key": "x", "value": "2"}},
+            {"at": "4 s", "lose": {"ratio": "1/1", "messages": "snap"}, "for": "2 s"}], config={"pre_vote": True})
+        trace = self.lockstep("run", "s.json", "--fabric", "loop", "--no-write", "--trace")
+        sent = re.findall(r"send n\d (snap|snapreceipt|app)\{", trace[trace.index("send n3 snap{"):])
+        receipt = sent.index("snapreceipt")
+        self.assertGreater(receipt, 1, trace)
+        self.assertEqual(set(sent[:receipt]), {"snap"})
 
     def test_the_stale_read_needs_retries(self):
         self.replay("retried_read", "--set", "config.retry_reads=false", passes=True)

@@ -35,6 +35,9 @@ type command struct {
 	index, ticks   uint64 // of a read: its read index once that is known, and its age
 }
 
+// A transfer is a snapshot whose arrival the follower has yet to confirm.
+type transfer struct{ index, ticks uint64 }
+
 type machine struct {
 	*RaftReporter
 	*raft.MemoryStorage
@@ -47,6 +50,7 @@ type machine struct {
 	status  raft.BasicStatus    // at the time when `ready` was taken
 	awaited uint64
 	open    []*command
+	sending map[NodeID]*transfer
 }
 
 func (m *machine) Step(event Event) {
@@ -55,16 +59,17 @@ func (m *machine) Step(event Event) {
 	case Started:
 		m.start(event.Records)
 	case Received:
-		var packet struct{ Base64 []byte }
-		var message pb.Message
-		event.Decode(&packet)
-		Must(message.Unmarshal(packet.Base64))
-		if err := m.raw.Step(message); err != raft.ErrStepPeerNotFound {
-			Must(err)
-		}
+		m.receive(event)
 	case TimerFired:
 		m.raw.Tick()
 		m.node.SetTimer("tick", 100*time.Millisecond)
+		for peer := NodeID(1); peer <= m.node.Nodes; peer++ {
+			if t := m.sending[peer]; t != nil {
+				if t.ticks++; t.ticks == 5 {
+					m.endTransfer(peer, raft.SnapshotFailure)
+				}
+			}
+		}
 		for _, c := range m.open { // etcd's server retries a read every 500 ms, under the same identifier
 			if c.ticks++; m.config["retry_reads"] == true && c.Type == "get" && c.index == 0 && c.ticks%5 == 0 {
 				m.raw.ReadIndex([]byte(c.Token))
@@ -88,6 +93,32 @@ func (m *machine) Step(event Event) {
 			m.finish(ready)
 		}
 	}
+}
+
+// receive confirms each snapshot with a receipt, as the HTTP response does in etcd's transport.
+func (m *machine) receive(event Event) {
+	var packet struct {
+		Base64 []byte
+		Index  uint64
+	}
+	if event.Decode(&packet); event.Type == "snapreceipt" {
+		if t := m.sending[event.From]; t != nil && t.index == packet.Index {
+			m.endTransfer(event.From, raft.SnapshotFinish)
+		}
+		return
+	}
+	var message pb.Message
+	if Must(message.Unmarshal(packet.Base64)); message.Type == pb.MsgSnap {
+		m.node.Send(event.From, "snapreceipt", map[string]any{"index": message.Snapshot.Metadata.Index})
+	}
+	if err := m.raw.Step(message); err != raft.ErrStepPeerNotFound {
+		Must(err)
+	}
+}
+
+func (m *machine) endTransfer(peer NodeID, status raft.SnapshotStatus) {
+	delete(m.sending, peer)
+	m.raw.ReportSnapshot(peer, status)
 }
 
 func (m *machine) start(records []Payload) {
@@ -155,7 +186,7 @@ func (m *machine) finish(ready raft.Ready) {
 		m.node.Send(message.To, strings.ToLower(message.Type.String()[3:]), map[string]any{"term": message.Term,
 			"index": message.Index, "reject": message.Reject, "base64": Value(message.Marshal())})
 		if message.Type == pb.MsgSnap {
-			defer m.raw.ReportSnapshot(message.To, raft.SnapshotFinish)
+			m.sending[message.To] = &transfer{index: message.Snapshot.Metadata.Index}
 		}
 	}
 	for _, entry := range ready.CommittedEntries {
@@ -235,11 +266,12 @@ func main() {
 		Settings:       []Field{InitialVoters, Switch("pre_vote"), Switch("check_quorum"), Switch("retry_reads")},
 		Administration: []string{"add_voter", "remove_voter", "change_voters", "transfer_leadership", "compact"},
 		Messages: Types("app", "appresp", "vote", "voteresp", "prevote", "prevoteresp", "snap", "heartbeat",
-			"heartbeatresp", "transferleader", "timeoutnow", "readindex", "readindexresp"),
+			"heartbeatresp", "transferleader", "timeoutnow", "readindex", "readindexresp", "snapreceipt"),
 		// etcd's transport uses several connections to each peer, so it can reorder messages, but not duplicate them.
 		Fuzzing: &Fuzzing{Timescale: time.Second, Latency: 30 * time.Millisecond, RecoversWithin: 10 * time.Second,
 			MaxNodes: 5, Faults: FaultsExcept("duplicate")},
 	}, New: func(node *Node) *machine {
-		return &machine{RaftReporter: NewRaftReporter(node), MemoryStorage: raft.NewMemoryStorage(), node: node}
+		return &machine{RaftReporter: NewRaftReporter(node), MemoryStorage: raft.NewMemoryStorage(), node: node,
+			sending: map[NodeID]*transfer{}}
 	}})
 }
