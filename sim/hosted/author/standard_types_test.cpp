@@ -64,4 +64,23 @@ TEST_CASE("standard types: a protocol in C++ gets connections, requests and the 
   CHECK(found[0].rule == "raft election safety");
 }
 
+template <bool changes_unlisted>
+struct Tally {
+  int listed = 0, unlisted = 0;
+  LOCKSTEP_FIELDS(Tally, listed);
+  service::Done apply(const standard::Compact&) {
+    ++(changes_unlisted ? unlisted : listed);
+    return {};
+  }
+};
+
+TEST_CASE("a model fails if it changes a member that is not listed") {
+  const hosted::Service whole = author::modelled_service<Tally<false>, standard::Compact>();
+  const hosted::Service lossy = author::modelled_service<Tally<true>, standard::Compact>();
+  std::string state = whole.initial_state;
+  CHECK(whole.apply(state, {"compact"}).type == "done");
+  CHECK(state == R"({"listed":1})");
+  CHECK_THROWS_AS(lossy.apply(state, {"compact"}), hosted::MachineFailed);
+}
+
 }  // namespace lockstep::standard_types_test
