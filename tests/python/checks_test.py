@@ -24,15 +24,16 @@ class Checks(Project):
         return dict(line.split(": ", 1) for line in lines if line.startswith(("rule", "machine failure")))
 
     def test_results(self):
-        holding = ["None", "True", "''", "True, 'why'"]
-        failing = ["False", "set()", "0", "'why'", "False, 'why'", "[False]", "(False for _ in cluster)", "{2}", "3",
-                   "lambda: False", "float('nan')"]
+        holding = ["None", "True", "''", "True, 'why'", "{2}", "3", "{2}, 'why'"]
+        failing = ["False", "set()", "0", "'why'", "False, 'why'", "[False]", "(False for _ in cluster)", "{1: False}",
+                   "set(), 'why'", "lambda: False", "float('nan')"]
         for decorator in ("invariant", "at_end"):
             self.protocol(NODE + "".join(f"@{decorator}\ndef rule{number}(cluster): return {result}\n"
                                          for number, result in enumerate(failing + holding)))
             found = self.violated()
             self.assertEqual(list(found), [f"rule{number}" for number in range(len(failing))])
             self.assertEqual((found["rule3"], found["rule4"]), ("why", "why"))
+            self.assertEqual(self.simulate(code=1).count("counts as holding"), 3)
 
     def test_results_that_only_look_true(self):
         for check, error in (("@sometimes\ndef f(cluster): return (False for _ in cluster)", "return a bool"),
