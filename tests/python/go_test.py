@@ -1,5 +1,6 @@
 """The Go library and `lockstep new --go`: the template passes, and each mistake in it is reported as what it is."""
 
+import json
 import os
 import subprocess
 import sys
@@ -69,6 +70,46 @@ func main() {
     })
 }
 """
+SIZED = """\
+package main
+
+import . "lockstep"
+
+type leaf struct {
+    Data []byte `json:"data"`
+    Hash [100]byte
+}
+type tree struct {
+    leaf
+    Children map[string]*tree
+}
+type declared struct {
+    Size int `json:"wire_size"`
+}
+type sender struct{ node *Node }
+
+var bodies = map[string]any{"fixed": nil, "declared": declared{10000},
+    "tree": tree{leaf{Data: make([]byte, 4800)}, map[string]*tree{"a": {leaf: leaf{Data: make([]byte, 4900)}}}}}
+
+// n1 writes a record, and then sends the same body.
+func (s *sender) Step(event Event) {
+    var config struct{ Kind string }
+    s.node.Config(&config)
+    if event.Kind == Started && s.node.ID == 1 {
+        s.node.Persist(config.Kind, bodies[config.Kind])
+    } else if event.Kind == Persisted {
+        s.node.Send(2, config.Kind, bodies[config.Kind])
+    }
+}
+
+func main() {
+    Serve(Protocol[*sender]{
+        Description: Description{Durable: true, Settings: []Field{{Name: "kind", Kind: "text", Default: ""}}},
+        Sizes:       Sizes{"fixed": 10000, "declared": declared{}, "tree": tree{}},
+        New:         func(node *Node) *sender { return &sender{node} },
+    })
+}
+"""
 
 
 class Go(Project):
@@ -121,6 +162,15 @@ class Go(Project):
                               "adapter": "machine failure"}.items():
             with self.subTest(mistake):
                 self.simulate(**keys, config={"mistake": mistake}, expect={"violates": rule})
+
+    def test_links_and_disks_count_bytes_and_declared_sizes(self):
+        (self.project / "main.go").write_text(SIZED)
+        self.build()
+        for kind in ("fixed", "declared", "tree"):
+            figures = json.loads(self.simulate("--json", protocol="my_ring/my_ring", nodes=2, config={"kind": kind},
+                                               disk={"bandwidth": "8 Mbps"}))["figures"]
+            self.assertAlmostEqual(figures["bytes_sent"], 10_000, delta=20, msg=kind)
+            self.assertAlmostEqual(figures["disk_utilisation"] * 1e6, figures["bytes_sent"], places=2, msg=kind)
 
     def test_wrong_arguments_are_refused(self):
         for words in (["lockstep", "--go"], ["v2", "--go"], ["Ring", "--go"], ["my_ring", "--go"],

@@ -51,6 +51,8 @@ type Protocol[M Machine] struct {
 	Liveness map[string]Check[M]
 	// LibraryPackage is the import path of the library under test. A panic in it is a `library failure`.
 	LibraryPackage string
+	// Sizes lists the types that hold binary data or declare a size.
+	Sizes Sizes
 }
 
 // Description has the keys of the same names in the step protocol's description.

@@ -95,7 +95,8 @@ func (s *session[M]) answer(c command) any {
 			Description
 			Invariants []string `json:"invariants"`
 			Liveness   []string `json:"liveness"`
-		}{1, s.Description, names(s.Invariants), names(s.Liveness)}
+			Layouts    layouts  `json:"wire_layouts,omitempty"`
+		}{1, s.Description, names(s.Invariants), names(s.Liveness), s.Sizes.layouts()}
 	case "configure":
 		if s.Validate != nil {
 			if err := s.Validate(c.Config); err != nil {
