@@ -1,5 +1,6 @@
 """lockstep saturate: the search against formulas, the plot against its runs, and the peak against a capacity."""
 
+import contextlib
 import csv
 import json
 import math
@@ -7,6 +8,7 @@ import pathlib
 import statistics
 from typing import Any, Callable
 
+from plots.bottleneck import explain
 from plots.load_search import End, Probe, Search
 
 from plotting import ROOT, call, draw, rows_of
@@ -91,6 +93,31 @@ def check_capacity(checks: Any, scratch: pathlib.Path, program: Any) -> None:
     refused(checks, saturate(scratch, program, "sizes", {}), 73, "results are not overwritten", "is not empty")
 
 
+def check_doubling(checks: Any, scratch: pathlib.Path, program: Any) -> None:
+    def named(count: int, *needed: int) -> str:
+        wanted = {f"disk n{number}" for number in needed}
+        return explain([f"disk n{number}" for number in range(1, count + 1)],
+                       lambda doubled: 2 if needed and wanted <= set(doubled) else 1.01)
+
+    checks.equal(named(2, 2), "disk n2 (doubling it gives 2.00 times the throughput); also saturated: disk n1", "one")
+    checks.that(named(3, 1, 3).startswith("disk n1, disk n3 together ("), "a quorum", named(3, 1, 3))
+    checks.that(named(100, 77).startswith("disk n77 ("), "one of many", named(100, 77))
+    checks.that(named(40, *range(1, 41, 2)).startswith("some of "), "too many to single out")
+    checks.that(named(2).startswith("not what is saturated"), "none", named(2))
+
+
+def check_slow_follower(checks: Any, scratch: pathlib.Path, program: Any) -> None:
+    servers = {"n1": {"config": {"election_timeout": "100 ms"}},
+               "n3": {"processor": {"speed": 0.005}, "config": {"election_timeout": "60 s"}}}
+    with contextlib.chdir(scratch):
+        answer = saturate(pathlib.Path(), program, "slow", {"processors": {"step": "100 us"}, "servers": servers})
+    peak, = rows_of(scratch / "slow/peaks.csv")
+    checks.that(peak["bottleneck"].startswith("link n1 out (doubling it") and
+                peak["bottleneck"].endswith("also saturated: processor n3"), "no commit waits for n3", answer)
+    files = [path for path in (scratch / "slow").rglob("*") if path.is_file()]
+    checks.equal([path for path in files if bytes(scratch) in path.read_bytes()], [], "no absolute paths")
+
+
 def check_open_loop(checks: Any, scratch: pathlib.Path, program: Any) -> None:
     answer = saturate(scratch, program, "open", {}, "--set", "workload.rate=20 /s", "--set", "workload.clients=8")
     peak, = rows_of(scratch / "open/peaks.csv")
@@ -115,4 +142,5 @@ def check_outside_protocol(checks: Any, scratch: pathlib.Path, program: Any) -> 
     checks.that(answer.code == 0 and "bottleneck: link" in answer.out, "a register in Python", answer)
 
 
-CHECKS = (check_search, check_plot, check_capacity, check_open_loop, check_no_result, check_outside_protocol)
+CHECKS = (check_search, check_plot, check_capacity, check_doubling, check_slow_follower, check_open_loop,
+          check_no_result, check_outside_protocol)
