@@ -86,9 +86,9 @@ class TableFile:
 
     def cells(self, name: str) -> pd.Series:
         """One of its columns as texts."""
+        if (read := self.columns([name])[name]).dtype == object:
+            return read
         column = table_layout.find_column(self.header, name)
-        if self.columns([name])[name].dtype == object:
-            return self._read[column]
         self.saved.text.seek(0)
         return pd.read_csv(self.saved.text, usecols=[column], keep_default_na=False, na_values=[""], index_col=False,
                            dtype=str)[column]
