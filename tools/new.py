@@ -255,7 +255,8 @@ def make_python(name: str, folder: Path) -> str:
     write_all(files)
     scenario = shlex.quote(os.path.relpath(folder / "first.json"))
     return (f"made {folder}, with the protocol in {name}.py\n"
-            f"test it: pytest {shlex.quote(os.path.relpath(folder))}\nrun it: {COMMAND} run {scenario}")
+            f"test it: pytest {shlex.quote(os.path.relpath(folder))}\nrun it: {COMMAND} run {scenario}\n"
+            f"fuzz it: {COMMAND} fuzz {shlex.quote(os.path.relpath(folder / f'{name}.py'))} --strict")
 
 
 def make_go(name: str, folder: Path) -> str:

@@ -28,6 +28,7 @@ class Faults final : private sim::Faultable {
   // What happened to a node without a fault.
   void tell(sim::TracedFault fault) { told_.push_back(std::move(fault)); }
   [[nodiscard]] const std::set<std::string>& witnesses() const { return injector_.witnesses(); }
+  [[nodiscard]] bool is_even() const { return injector_.is_even(); }
 
  private:
   [[nodiscard]] Instant now() const override { return clock_.now(); }

@@ -11,9 +11,11 @@
 #include "sim/base/process/programs.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/figures.hpp"
+#include "sim/world/declared_checks.hpp"
 #include "sim/world/evidence.hpp"
 #include "sim/world/ignored_violations.hpp"
 #include "sim/world/run_check.hpp"
+#include "sim/world/stalls.hpp"
 #include "sim/world/verdict.hpp"
 #include "sim/world/workload/window.hpp"
 
@@ -142,8 +144,15 @@ sim::Outcome ProcessWorld::judge() {
   violations.insert(violations.end(), cluster_.violations().begin(), cluster_.violations().end());
 
   recovery_.finished();
-  if (!stopped_early_)
+  if (!stopped_early_) {
+    sim::Channels& channels = network_.channels();
     sim::judge_recovery(scenario_.expect, recovery_, ended_, violations, outcome);
+    // A real client may always have to look for a node that answers.
+    sim::judge_stalls(scenario_, history,
+                      {recovery_.calm_since, ended_, channels.counts.last_loss,
+                       !faults_.is_even() || !channels.links().untouched(), true},
+                      violations, outcome);
+  }
   for (auto& violation : claims_.take()) violations.push_back(std::move(violation));
   claims_.doubt(ended_, outcome);
   outcome.figures.emplace_back("recovery_ms", sim::recovery_ms(recovery_));
@@ -157,7 +166,6 @@ sim::Outcome ProcessWorld::judge() {
                     ended_, violations, outcome);
   sim::drop_ignored(scenario_, violations);
   sim::settle_verdict(scenario_.expect, violations, witnesses, outcome, protocol_->unknowable());
-  sim::note_ignored(scenario_, outcome);
   // What the nodes sent one another is not counted; the names are the simulator's.
   auto place = outcome.figures.begin();
   for (const sim::FigureSpec& figure : sim::world_figures()) {
@@ -171,8 +179,28 @@ sim::Outcome ProcessWorld::judge() {
   // Only steps with a notice are seen, so a node that runs may show none.
   if (outcome.steps > 0 || scenario_.down.size() == scenario_.nodes)
     sim::judge_evidence(scenario_, outcome);
+  list_checks(outcome);
   write_trace(std::move(seen.steps), violations);
   return outcome;
+}
+
+void ProcessWorld::list_checks(sim::Outcome& outcome) const {
+  const sim::Expect& expect = scenario_.expect;
+  const bool had_time =
+      expect.recovers_within && ended_ - recovery_.calm_since >= *expect.recovers_within;
+  sim::list_declared_checks(scenario_, {.liveness = had_time},
+                            stopped_early_ ? sim::RunEnding::stopped : sim::RunEnding::complete,
+                            outcome);
+  for (const std::string& rule : scenario_.format->rules) {
+    if (rule != "recovery" && !protocol_->rules().contains(rule) &&
+        outcome.checks.entries().contains(rule))
+      outcome.checks.skipped(rule, "lockstepd does not show its steps", "use --node generic");
+  }
+  for (const auto& [name, limit] : expect.claims.figures) {
+    if (protocol_->unmeasured().contains(name))
+      outcome.checks.skipped("expect.figures " + name, sim::not_observable_reason,
+                             sim::not_observable_remedy);
+  }
 }
 
 void ProcessWorld::write_trace(std::vector<sim::TracedStep> steps,

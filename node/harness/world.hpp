@@ -36,6 +36,7 @@ class ProcessWorld {
   void tick();
   void look_at_states();
   [[nodiscard]] sim::EndpointSet answering();
+  void list_checks(sim::Outcome& outcome) const;
   void look_for_agreement();
   [[nodiscard]] bool stable_for_long_enough() const;
   [[nodiscard]] sim::Outcome judge();

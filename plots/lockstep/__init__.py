@@ -11,10 +11,11 @@ like any other.
 """
 
 from ..errors import UserError as Error
+from .checks import Check
 from .drawing import Plot, plot
 from .folders import Run, Sweep, open
 from .program import run, sweep
 from .searches import Campaign, Exploration, Finding, explore, fuzz, shrink
 
-__all__ = ["Campaign", "Error", "Exploration", "Finding", "Plot", "Run", "Sweep", "explore", "fuzz", "open", "plot",
-           "run", "shrink", "sweep"]
+__all__ = ["Campaign", "Check", "Error", "Exploration", "Finding", "Plot", "Run", "Sweep", "explore", "fuzz", "open",
+           "plot", "run", "shrink", "sweep"]

@@ -8,6 +8,7 @@ import pandas as pd
 
 from .. import results, rules, run_folder
 from ..errors import BadSpec, NoInput
+from .checks import checks_in
 
 NS_PER_MS = 1e6
 
@@ -40,6 +41,7 @@ class Sweep(Folder):
             raise BadSpec(f"{file}: is not the runs.csv of a sweep; name a sweep folder or a run folder")
         super().__init__(file.parent if file.name == "runs.csv" else file, table.manifest)
         self.axes = table.axes
+        self.checks = checks_in(self.manifest)
         self.runs = table.columns(table.header).fillna({"broke": ""})
 
     def broke(self, *names: str) -> pd.Series:
@@ -57,6 +59,7 @@ class Run(Folder):
         super().__init__(path, self._files.manifest)
         self.summary: dict[str, Any] = self._files.summary
         self.verdict: str = self._files.verdict
+        self.checks = checks_in(self.summary)
         self.figures = pd.Series(self.summary["figures"], dtype=float)
 
     @functools.cached_property

@@ -11,30 +11,37 @@ from typing import Any, Iterable, Mapping
 from ..errors import UserError, why
 from ..installation import COMMAND, PROGRAM, ROOT
 from ..results import Place
+from .checks import log_unjudged
 from .folders import Run, Sweep
 
 JUDGED = (0, 1, 2, 3)  # exit codes: pass, violated, undecided, not deterministic
 
 
 def run(scenario: Place, /, *, out: Place = "results/runs", fabric: str | None = None,
-        trace_steps: int | None = None, **changes: Any) -> Run:
+        trace_steps: int | None = None, strict: bool = False, **changes: Any) -> Run:
     """`lockstep run`. Each change is a --set, with __ for a dot: config__heartbeat="20 ms", faults__0__at="3 s"."""
     fabric = fabric or getattr(scenario, "fabric", None)  # of a Finding
-    said = call("run", scenario, changes, "--json", out=out, fabric=fabric, trace_steps=trace_steps)
-    return Run(pathlib.Path(json.loads(said)["path"]).resolve())
+    summary = json.loads(call("run", scenario, changes, "--json", out=out, fabric=fabric, trace_steps=trace_steps,
+                              strict=strict))
+    log_unjudged(summary)
+    return Run(pathlib.Path(summary["path"]).resolve())
 
 
 def sweep(scenario: Place, axes: Mapping[str, Any] | None = None, /, *, repeat: int | None = None,
           out: Place = "results/sweeps", fabric: str | None = None, jobs: int | None = None,
-          overrides: Iterable[str] = (), **changes: Any) -> Sweep:
+          overrides: Iterable[str] = (), strict: bool = False, quiet: bool = False, **changes: Any) -> Sweep:
     """`lockstep sweep`. `axes` take the place of the file's whole sweep; changes are those of run(). They follow
-    `overrides`, which are written as for --set."""
+    `overrides`, which are written as for --set. With `quiet`, the checks that were not judged are not logged."""
     own = {path: value for path, value in (("sweep", axes), ("sweep.repeat", repeat)) if value is not None}
-    said = call("sweep", scenario, changes | own, "--quiet", out=out, fabric=fabric, jobs=jobs, set=list(overrides))
+    said = call("sweep", scenario, changes | own, "--quiet", out=out, fabric=fabric, jobs=jobs, set=list(overrides),
+                strict=strict)
     table = re.search(r"not passed.*?: (.*runs\.csv)$", said, re.MULTILINE)
     if not table:
         raise UserError(f"{os.fspath(scenario)}: the sweep left no table: {said.strip()}; try {COMMAND} sweep")
-    return Sweep(pathlib.Path(table[1]).resolve())
+    result = Sweep(pathlib.Path(table[1]).resolve())
+    if not quiet:
+        log_unjudged(result.manifest)
+    return result
 
 
 def plain(value: Any) -> Any:

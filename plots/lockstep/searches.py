@@ -8,6 +8,7 @@ from typing import Any, Iterable
 
 from ..errors import UserError
 from ..results import Place
+from .checks import Check, checks_in, log_unjudged
 from .program import call, scenario_path
 
 
@@ -40,6 +41,10 @@ class Search:
         """Keeps `assert fuzz(...)` from being always true."""
         return self.passed
 
+    @property
+    def checks(self) -> list[Check]:
+        return checks_in(self.summary)
+
 
 @dataclasses.dataclass(frozen=True)
 class Campaign(Search):
@@ -66,13 +71,15 @@ def _seed_range(seeds: range | str | None) -> str | None:
 def fuzz(protocol: Place, /, *, seeds: range | str | None = None, minutes: float | None = None,
          jobs: int | None = None, stop_at: int | None = None, ignore: str | Iterable[str] = (),
          base: Place | None = None, byzzfuzz: str | None = None, budget: str | None = None, twice: int | None = None,
-         patience: int | None = None, junit: Place | None = None, out: Place | None = None, **changes: Any) -> Campaign:
+         patience: int | None = None, junit: Place | None = None, out: Place | None = None, strict: bool = False,
+         **changes: Any) -> Campaign:
     """`lockstep fuzz`. `base` is its --from, and changes are those of run()."""
     named = protocol if isinstance(protocol, str) else os.path.abspath(protocol)
     summary = json.loads(call(
         "fuzz", named, changes, "--json", seeds=_seed_range(seeds), minutes=minutes, jobs=jobs, stop_at=stop_at,
         ignore=ignore if isinstance(ignore, str) else list(ignore), byzzfuzz=byzzfuzz, budget=budget, twice=twice,
-        patience=patience, junit=junit, out=out, **{"from": base and scenario_path(base)}))
+        patience=patience, junit=junit, out=out, strict=strict, **{"from": base and scenario_path(base)}))
+    log_unjudged(summary)
     return Campaign(summary["verdict"] == "pass", summary["verdict"], list(map(_finding, summary["firsts"])), summary,
                     summary["never_seen"])
 
@@ -86,10 +93,11 @@ def shrink(scenario: Place, /, *, out: Place | None = None, rule: str | None = N
 
 def explore(scenario: Place, /, *, seconds: int | None = None, memory: int | None = None, jobs: int | None = None,
             all: bool = False, depth_first: bool = False, recompute: bool = False, out: Place | None = None,
-            **changes: Any) -> Exploration:
+            strict: bool = False, **changes: Any) -> Exploration:
     """`lockstep explore`. Changes are those of run(), as in explore__crashes=1."""
     summary = json.loads(call("explore", scenario, changes, "--json", seconds=seconds, memory=memory, jobs=jobs,
-                              all=all, depth_first=depth_first, recompute=recompute, out=out))
+                              all=all, depth_first=depth_first, recompute=recompute, out=out, strict=strict))
+    log_unjudged(summary)
     findings, goals = ([_finding(entry, "name") for entry in summary[key]] for key in ("violations", "goals"))
     passed = summary["verdict"] == "complete" and not summary["unreached"]
     return Exploration(passed, summary["verdict"], findings, summary, goals)

@@ -101,6 +101,7 @@ class SessionWatch : public sim::PlainWatch {
   }
   void corrupted(NodeId node) {
     run_.notices.corrupted(node);
+    run_.shared_state.corrupted(node);
     notify(now_, node, [&] { run_.session().corrupted(node); });
     if (!run_.service_checker) return;
     run_.service_checker->corrupted(node);
@@ -170,7 +171,10 @@ class SessionWatch : public sim::PlainWatch {
     for (auto& violation : run_.notices.overdue(now, cluster.groups)) report(std::move(violation));
   }
   void finished(Instant now, const Cluster& cluster) {
+    run_.notices.finished(cluster.groups);
     notify(now, nobody, [&] { run_.session().finished(now, view_of(cluster)); });
+    if (run_.failure) return;
+    if (auto violation = run_.shared_state.judge(now)) report(*std::move(violation));
   }
 
   [[nodiscard]] std::vector<std::string> idle_checks() const { return run_.notices.gaps(); }
@@ -422,6 +426,22 @@ static void report_harm(const Description& description, const sim::Scenario& sce
                                               : "this run did not check what clients see"));
 }
 
+static void list_idle_liveness(const Run& run, sim::Outcome& outcome) {
+  const Description& description = run.definition.description();
+  const sim::Scenario& scenario = *run.options.scenario;
+  if (run.liveness_postponed) {
+    for (const std::string& rule : description.liveness) {
+      outcome.checks.skipped(rule, "clients were active within 'recovers_within' of the end",
+                             "set an earlier workload.stop");
+    }
+  }
+  if (outcome.checks.is_judged("recovery") && scenario.workload.clients == 0 &&
+      scenario.format->liveness_rules.empty()) {
+    outcome.checks.skipped("recovery", "there are neither clients nor liveness conditions",
+                           "add one of the two, or remove expect.recovers_within");
+  }
+}
+
 std::unique_ptr<sim::EncodedMachine> make_encoded_machine(const sim::Scenario& scenario) {
   require_only_messages(scenario);
   const auto run = std::make_shared<Run>(scenario, sim::RunOptions(), false);
@@ -460,14 +480,11 @@ sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
   Run::latest = run;
   sim::Outcome outcome = sim::World<Simulated>(scenario, fabric, options).run();
   run->session().amend(outcome);
+  run->shared_state.amend(outcome);
   if (options.director == nullptr) run->notices.add_evidence(scenario, outcome);
   if (run->service_checker) run->service_checker->amend(outcome);
   report_harm(run->definition.description(), scenario, outcome);
-  if (run->liveness_postponed && !run->definition.description().liveness.empty()) {
-    outcome.reasons.emplace_back(
-        "warning: clients were active within 'recovers_within' of the end, so the liveness "
-        "conditions were not checked there; set an earlier workload.stop");
-  }
+  list_idle_liveness(*run, outcome);
   if (run->failure) {
     // What the scenario expects of the rest of the run is beside the point.
     std::erase_if(outcome.reasons,

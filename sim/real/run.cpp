@@ -2,11 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "sim/real/cost_profile.hpp"
 #include "sim/real/keys.hpp"
 #include "sim/real/limits.hpp"
 #include "sim/real/runner.hpp"
 #include "sim/world/registry.hpp"
+#include "sim/world/verdict.hpp"
 
 namespace lockstep::real {
 
@@ -40,6 +43,11 @@ Result run(const sim::Scenario& scenario, const Placement& placement,
                       runner.time_stopped().seconds()));
   }
   result.outcome.digest = 0;
+  for (const std::string& condition : scenario.expect.sometimes) {
+    if (std::ranges::count(adapted.expect.sometimes, condition) == 0)
+      result.outcome.checks.skipped("expect.sometimes " + condition, sim::not_observable_reason,
+                                    sim::not_observable_remedy);
+  }
   for (std::string& problem : hosts.collect(result.outcome.verdict != sim::RunVerdict::pass))
     result.outcome.reasons.push_back(std::move(problem));
   for (std::uint32_t n = 0; n < scenario.nodes && !entries.empty(); ++n)

@@ -50,6 +50,7 @@ Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& 
     if (expect.steady && !expect.recovers_within)
       steady->fail("'steady' is checked only after the recovery deadline; add 'recovers_within'");
   }
+  if (const auto strict = reader.take("strict")) expect.strict = strict->boolean();
   if (const auto sometimes = reader.take("sometimes")) {
     for (const Value& item : sometimes->items())
       expect.sometimes.push_back(context.format.witnesses[item.choice(context.format.witnesses)]);

@@ -115,6 +115,7 @@ struct Expect {
   std::string violates;                       // rule that must be broken; empty: none may be
   std::vector<std::string> may_violate = {};  // rules whose breaking is a result, and no failure
   RunClaims claims = {};
+  bool strict = false;  // a check that was not judged makes a pass undecided
 };
 
 struct Until {

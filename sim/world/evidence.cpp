@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/scenario/rounds.hpp"
+#include "sim/world/fabric/fabric.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -19,12 +20,26 @@ bool has_own_assertions(const Scenario& scenario) {
          !claims.states.empty() || !claims.answers.empty() || !scenario.sweep.claims.empty();
 }
 
+// Whether the fault is a request, ends other faults, or only adds a small delay.
+bool is_mild(const Scenario& scenario, const FaultAction& action) {
+  const Workload& load = scenario.workload;
+  const Duration small = std::min(load.attempt_timeout, scenario.duration) / 10;
+  if (const auto* throttle = std::get_if<Throttle>(&action)) {
+    const std::uint64_t message_bytes = std::uint64_t{load.value_bytes} + 200;
+    return throttle->bandwidth > 0 &&
+           transmission_time(message_bytes * std::max(load.clients, scenario.nodes),
+                             throttle->bandwidth) <= small;
+  }
+  if (const auto* link = std::get_if<SlowLink>(&action)) return link->by <= small;
+  if (const auto* disk = std::get_if<SlowDisk>(&action)) return disk->latency <= small;
+  return std::holds_alternative<Tell>(action) || std::holds_alternative<Heal>(action) ||
+         std::holds_alternative<Restart>(action) || std::holds_alternative<Resume>(action);
+}
+
 bool may_prevent_progress(const Scenario& scenario) {
-  const auto is_request = [](const Fault& fault) {
-    return std::holds_alternative<Tell>(fault.action);
-  };
+  const auto is_harmless = [&](const Fault& fault) { return is_mild(scenario, fault.action); };
   const auto& schedule = scenario.byzantine;
-  return !std::all_of(scenario.faults.begin(), scenario.faults.end(), is_request) ||
+  return !std::all_of(scenario.faults.begin(), scenario.faults.end(), is_harmless) ||
          !scenario.down.empty() || !scenario.network.loss.never() ||
          (schedule && (!schedule->rounds.empty() || !schedule->twins.empty()));
 }
@@ -36,10 +51,7 @@ bool needs_decisions(const Scenario& scenario) {
 
 void apply_gap(const Scenario& scenario, const std::string& gap, Outcome& outcome) {
   if (gap.empty() || outcome.verdict != RunVerdict::pass || !outcome.violations.empty()) return;
-  if (evidence_of(outcome).steps > 0 && may_prevent_progress(scenario)) {
-    outcome.reasons.push_back("warning: " + gap);
-    return;
-  }
+  if (evidence_of(outcome).steps > 0 && may_prevent_progress(scenario)) return;
   outcome.verdict = RunVerdict::undecided;
   outcome.reasons.insert(outcome.reasons.begin(), gap);
 }
@@ -96,9 +108,7 @@ std::string CheckEvidence::gap() const {
   if (steps == 0 && operations.value_or(0) == 0)
     return "no node took a step, so no invariant was checked; remove a node from 'down'";
   if (decisions == 0U)
-    return "no honest node decided anything, so agreement was not checked; let the nodes reach a "
-           "decision, and check that they emit the notice of each ready-made check, or the one "
-           "that 'decision' in the Byzantine declaration names";
+    return not_checked_text({"agreement"}, no_decision_reason, no_decision_remedy);
   if (operations == 0U)
     return "no operation succeeded, so no response was checked; make the run longer or its faults "
            "milder";
@@ -120,6 +130,23 @@ CheckEvidence evidence_of(const Outcome& outcome) {
   if (const auto ok = outcome.find_figure("operations_ok"); ok && *ok >= 0)
     evidence.operations = static_cast<std::uint64_t>(*ok);
   return evidence;
+}
+
+bool list_linearizability(bool any_succeeded, bool has_read, bool has_write, CheckList& checks) {
+  const std::string rule = "linearizability";
+  if (!any_succeeded) {
+    checks.skipped(rule, "no operation succeeded",
+                   "add a workload, check that the nodes reply, or make the run longer or its "
+                   "faults milder");
+  } else if (!has_read || !has_write) {
+    const char* const kind = has_read ? "write" : "read";
+    checks.skipped(
+        rule, fmt::format("no {} succeeded", kind),
+        fmt::format("add a workload with {}s, and check that the nodes reply to them", kind));
+  } else {
+    checks.judged(rule);
+  }
+  return checks.is_judged(rule);
 }
 
 bool excuses_lack_of_progress(const Scenario& scenario) {

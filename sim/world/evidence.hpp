@@ -10,6 +10,12 @@
 
 namespace lockstep::sim {
 
+// Why agreement is not judged in a run without decisions, and what to do.
+inline constexpr const char* no_decision_reason = "no honest node decided anything";
+inline constexpr const char* no_decision_remedy =
+    "let the nodes reach a decision, and check that they emit the notice of each ready-made check, "
+    "or the one that 'decision' in the Byzantine declaration names";
+
 struct CheckEvidence {
   std::uint64_t steps = 0;                       // of nodes; the invariants run after each
   std::optional<std::uint64_t> operations = {};  // that succeeded; none without clients
@@ -30,10 +36,13 @@ struct CheckEvidence {
 [[nodiscard]] CheckEvidence evidence_of(const Outcome& outcome);
 
 // Makes a pass undecided if the evidence has a gap. If the scenario's faults can explain a lack of
-// operations or decisions, the run only gets a warning: a sweep or campaign judges the total.
+// operations or decisions, its list of checks only warns: a sweep or campaign judges the total.
 void judge_evidence(const Scenario& scenario, Outcome& outcome);
 // The same for a check that reports its own gap after the run.
 void judge_missing_decisions(const Scenario& scenario, const std::string& gap, Outcome& outcome);
+
+// Lists linearizability as judged if a read and a write succeeded. Returns false otherwise.
+bool list_linearizability(bool any_succeeded, bool has_read, bool has_write, CheckList& checks);
 
 // Whether a measured window with these numbers of operations deserves a warning.
 [[nodiscard]] constexpr bool is_incomplete_window(auto ok, auto not_ok) {

@@ -46,6 +46,7 @@ class Load {
 
   [[nodiscard]] HistoryOperation& operation(std::size_t place) { return history_[place]; }
   [[nodiscard]] std::vector<HistoryOperation>& history() { return history_; }
+  [[nodiscard]] const std::vector<HistoryOperation>& history() const { return history_; }
 
  private:
   struct Seat {

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "sim/world/verdict.hpp"
+
 namespace lockstep::sim {
 namespace {
 
@@ -101,15 +103,18 @@ void RunCheck::ends(Instant now, const Recovery& recovery) {
 }
 
 void RunCheck::doubt(Instant ended, Outcome& outcome) const {
-  const auto too_short = [&](const std::string& what) {
+  const auto too_short = [&](const char* key, const std::string& what) {
+    outcome.checks.skipped(key, "the run ends too early", "make it longer");
     if (outcome.verdict == RunVerdict::pass) outcome.verdict = RunVerdict::undecided;
     outcome.reasons.push_back("the run ends at " + to_text(ended) + ", too early for " + what +
                               "; make it longer");
   };
   for (const StateCheck& state : states_) {
-    if (!state.is_reached(ended)) too_short(state.text());
+    if (!state.is_reached(ended)) too_short("expect.states", state.text());
   }
-  if (unrecovered_) too_short("recovery from the fault at " + to_text(*unrecovered_));
+  if (unrecovered_)
+    too_short("expect.recovers_each_within",
+              "recovery from the fault at " + to_text(*unrecovered_));
 }
 
 Json claim_told_of(const Json& expect, const std::string& rule, const std::string& text) {
@@ -137,7 +142,8 @@ void judge_claims(const RunClaims& claims, const std::vector<HistoryOperation>& 
     if (const auto figure = outcome.find_figure(name))
       judge_number(name, *figure, limit, now, violations);
     else
-      outcome.reasons.push_back("not observable in this kind of run: " + name);
+      outcome.checks.skipped("expect.figures " + name, not_observable_reason,
+                             not_observable_remedy);
   }
   for (const AnswerClaim& claim : claims.answers) {
     if (const std::string unlike = unlike_answers(claim, history); !unlike.empty())

@@ -6,9 +6,21 @@
 #include "sim/base/stats/quantiles.hpp"
 #include "sim/check/linearizable.hpp"
 #include "sim/scenario/formats.hpp"
+#include "sim/world/evidence.hpp"
 #include "sim/world/served.hpp"
 
 namespace lockstep::sim {
+
+static void list_register_history(const std::vector<HistoryOperation>& history, CheckList& checks) {
+  bool has_read = false, has_write = false;
+  for (const HistoryOperation& one : history) {
+    if (one.outcome != HistoryOperation::Outcome::ok) continue;
+    has_read = has_read || !(one.is("put") || one.is("delete") || one.is("append"));
+    has_write = has_write || !(one.is("get") || (one.is("cas") && !one.swapped));
+    if (has_read && has_write) break;
+  }
+  list_linearizability(has_read || has_write, has_read, has_write, checks);
+}
 
 void judge_recovery(const Expect& expect, const Recovery& recovery, Instant now,
                     std::vector<Violation>& violations, Outcome& outcome) {
@@ -30,6 +42,7 @@ void judge_recovery(const Expect& expect, const Recovery& recovery, Instant now,
     outcome.reasons.push_back("the run ends " + to_text(waited) +
                               " after the last fault, before the recovery deadline (" +
                               to_text(bound) + "); make it longer");
+    outcome.checks.skipped("recovery", "the run ends before the deadline", "make it longer");
   }
 }
 
@@ -45,6 +58,7 @@ void judge_history(const Expect& expect, const std::vector<HistoryOperation>& hi
                    std::vector<Violation>& violations, Outcome& outcome,
                    std::uint64_t search_steps) {
   if (history.empty() || !expect.linearizable.value_or(true)) return;
+  list_register_history(history, outcome.checks);
   SearchLimit limit;
   limit.steps = search_steps;
   const Linearizability found = check_linearizable(history, limit);
@@ -53,6 +67,8 @@ void judge_history(const Expect& expect, const std::vector<HistoryOperation>& hi
   } else if (found.verdict == Verdict::undecided) {
     outcome.verdict = RunVerdict::undecided;
     outcome.reasons.push_back("linearizability: " + found.text);
+    outcome.checks.skipped("linearizability", "the search for an order reached its limit",
+                           "use fewer clients or more keys");
   }
 }
 
@@ -82,7 +98,8 @@ void settle_verdict(const Expect& expect, const std::vector<Violation>& violatio
   for (const std::string& witness : expect.sometimes) {
     if (witnesses.contains(witness)) continue;
     if (unknowable.contains(witness)) {
-      outcome.reasons.push_back("not observable in this kind of run: " + witness);
+      outcome.checks.skipped("expect.sometimes " + witness, not_observable_reason,
+                             not_observable_remedy);
       continue;
     }
     if (outcome.verdict == RunVerdict::pass) outcome.verdict = RunVerdict::violated;

@@ -13,6 +13,10 @@
 
 namespace lockstep::sim {
 
+// For the list of checks, about an assertion that real nodes cannot answer.
+inline constexpr const char* not_observable_reason = "not observable in this kind of run";
+inline constexpr const char* not_observable_remedy = "run the scenario in the simulator too";
+
 void judge_recovery(const Expect& expect, const Recovery& recovery, Instant now,
                     std::vector<Violation>& violations, Outcome& outcome);
 

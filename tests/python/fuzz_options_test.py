@@ -97,7 +97,7 @@ class Options(Project):
 
     def test_deadlines_follow_the_settings(self):
         self.lockstep("fuzz", "raft", "--seeds", "20..30", "--set", "config.election_timeout=10..20 s")
-        self.assertIn("liveness rules never required: first, second\n",
+        self.assertIn("liveness was never required, so first, second were not checked",
                       self.fuzz("--set", "network.latency=1 s", "--set", "config.broken=first"))
 
     def test_mistakes_are_refused(self):

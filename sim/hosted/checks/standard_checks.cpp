@@ -144,7 +144,7 @@ std::vector<sim::Violation> NoticeChecker::missing(const Groups& groups, Instant
     ConnectedNodes group;
     for (const std::uint32_t n : members)
       (faulty_.contains(NodeId(n + 1)) ? group.faulty : group.honest).emplace(n + 1);
-    if (group.honest.size() <= (description_->fuzzing.needs_majority ? nodes_ / 2 : 0)) continue;
+    if (!can_progress(group.honest.size())) continue;
     for (const State& state : states_) {
       if (state.declared->liveness.empty() || state.ignores_liveness) continue;
       if (std::string what = state.monitor->missing(group, horizon); !what.empty())
@@ -152,6 +152,17 @@ std::vector<sim::Violation> NoticeChecker::missing(const Groups& groups, Instant
     }
   }
   return found;
+}
+
+bool NoticeChecker::can_progress(std::size_t honest_nodes) const {
+  return honest_nodes > (description_->fuzzing.needs_majority ? nodes_ / 2 : 0);
+}
+
+void NoticeChecker::finished(const Groups& groups) {
+  const auto is_honest = [&](std::uint32_t n) { return !faulty_.contains(NodeId(n + 1)); };
+  requires_progress_ = std::ranges::any_of(groups, [&](const auto& members) {
+    return can_progress(static_cast<std::size_t>(std::ranges::count_if(members, is_honest)));
+  });
 }
 
 std::vector<std::string> NoticeChecker::gaps() const {
@@ -167,9 +178,19 @@ void NoticeChecker::add_evidence(const sim::Scenario& scenario, sim::Outcome& ou
     const bool has_gap = state.judged == 0 || outcome.decisions == 0U;
     outcome.decisions = has_gap ? 0 : outcome.decisions.value_or(0) + state.judged;
   }
-  for (const std::string& gap : gaps())
-    sim::judge_missing_decisions(scenario, gap + "; add requests, or check that the nodes emit it",
-                                 outcome);
+  const std::string remedy = "add requests, or check that the nodes emit it";
+  for (const State& state : states_) {
+    const StandardCheck& declared = *state.declared;
+    const bool has_liveness = !declared.liveness.empty();
+    if (has_liveness && !requires_progress_ && outcome.checks.is_judged(declared.liveness))
+      outcome.checks.skipped(declared.liveness, "too few honest nodes were connected at the end",
+                             "restart the nodes, and end all faults with 'heal'");
+    if (state.judged > 0) continue;
+    for (const std::string& rule : declared.safety)
+      outcome.checks.skipped(rule, declared.gap(), remedy);
+    if (has_liveness) outcome.checks.skipped(declared.liveness, declared.gap(), remedy);
+    sim::judge_missing_decisions(scenario, declared.gap() + "; " + remedy, outcome);
+  }
 }
 
 sim::CheckedRules NoticeChecker::checked_rules(sim::CheckedRules rules) const {

@@ -74,6 +74,7 @@ class NoticeChecker {
   }
   void crashed(NodeId node);
   void corrupted(NodeId node);
+  void finished(const Groups& groups);
   // Recovery does not wait for the liveness rules among these.
   void ignore(const std::vector<std::string>& rules);
 
@@ -106,6 +107,7 @@ class NoticeChecker {
   void read_notices(Instant now, NodeId node, const Effects& effects,
                     std::vector<sim::Violation>& found);
   [[nodiscard]] std::vector<sim::Violation> missing(const Groups& groups, Instant horizon) const;
+  [[nodiscard]] bool can_progress(std::size_t honest_nodes) const;
 
   const Description* description_;
   std::uint32_t nodes_;
@@ -114,6 +116,7 @@ class NoticeChecker {
   bool has_liveness_ = false;
   std::vector<State> states_;
   std::set<NodeId> faulty_;
+  bool requires_progress_ = true;  // of some group at the end
 };
 
 }  // namespace lockstep::hosted

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "core/text/to_text.hpp"
 #include "sim/check/state_key.hpp"
 #include "sim/hosted/service/history_check.hpp"
@@ -57,18 +59,20 @@ std::optional<sim::Violation> ServiceChecker::judge(
     merged.insert(merged.begin(), of_clients.begin(), of_clients.end());
   }
   const auto& history = merged.empty() ? of_clients : merged;
-  note_evidence(history);
+  note_evidence(now, history);
   const auto found = check_history(service_, history, sim::SearchLimit().with(search_steps_));
+  has_run_ = true;
+  gave_up_ = found.verdict == sim::Verdict::undecided;
   if (found.verdict == sim::Verdict::violated)
     return sim::Violation{linearizability_rule, found.text, nobody, now};
-  if (found.verdict == sim::Verdict::undecided) {
+  if (gave_up_) {
     outcome.verdict = sim::RunVerdict::undecided;
     outcome.reasons.push_back("linearizability: " + found.text);
   }
   return std::nullopt;
 }
 
-void ServiceChecker::note_evidence(const std::vector<sim::HistoryOperation>& history) {
+void ServiceChecker::note_evidence(Instant now, const std::vector<sim::HistoryOperation>& history) {
   for (const sim::HistoryOperation& one : history) {
     const bool ok = one.outcome == sim::HistoryOperation::Outcome::ok;
     const bool has_result = service_.kind == Service::Kind::custom
@@ -79,28 +83,35 @@ void ServiceChecker::note_evidence(const std::vector<sim::HistoryOperation>& his
     completed_ = completed_ || ok;
     result_wanted_ = result_wanted_ || has_result;
     result_seen_ = result_seen_ || (has_result && ok);
+    if (service_.is_read(one.verb)) continue;
+    write_seen_ = write_seen_ ||
+                  (ok && (service_.kind == Service::Kind::custom || !one.is("cas") || one.swapped));
+    // A write that began late may simply be under way.
+    write_wanted_ = write_wanted_ || (!ok && one.invoked.since_start() < now.since_start() / 2);
   }
 }
 
 void ServiceChecker::amend(sim::Outcome& outcome) const {
-  if (result_seen_ || directed_ || scenario_.expect.linearizable == false) return;
-  if (outcome.verdict != sim::RunVerdict::pass || !outcome.violations.empty()) return;
-  const bool has_clients = scenario_.workload.clients > 0;
-  // With `linearizable`, the simulator has already judged a workload without any success.
-  if (!completed_ && has_clients && !sim::evidence_of(outcome).gap(scenario_).empty()) return;
-  const bool was_tried = completed_
-                             ? result_wanted_
-                             : invoked_ || has_clients || scenario_.expect.linearizable.has_value();
-  const std::string gap = fmt::format(
-      "no {} succeeded, so linearizability was not checked; {}", completed_ ? "read" : "operation",
-      was_tried ? "check that the nodes get requests and reply, or make the run longer"
-                : "add a workload with reads");
-  if (was_tried && !sim::excuses_lack_of_progress(scenario_)) {
-    outcome.verdict = sim::RunVerdict::undecided;
-    outcome.reasons.insert(outcome.reasons.begin(), gap);
-  } else {
-    outcome.reasons.push_back("warning: " + gap);
+  if (scenario_.expect.linearizable == false) return;
+  sim::CheckList& checks = outcome.checks;
+  if (!has_run_)
+    return checks.skipped(linearizability_rule, "the run ended early", "correct the violation");
+  if (gave_up_) {
+    return checks.skipped(linearizability_rule, "the search for an order reached its limit",
+                          "use fewer clients or operations");
   }
+  const auto writes = [&](const PayloadType& type) { return !service_.is_read(type.name); };
+  const bool has_write = write_seen_ || std::ranges::none_of(service_.operations, writes);
+  if (sim::list_linearizability(completed_, result_seen_, has_write, checks) || directed_) return;
+  if (outcome.verdict != sim::RunVerdict::pass || !outcome.violations.empty()) return;
+  const bool was_tried =
+      completed_ ? (result_seen_ ? write_wanted_ : result_wanted_)
+                 : invoked_ || scenario_.workload.clients > 0 || scenario_.expect.linearizable;
+  if (!was_tried || sim::excuses_lack_of_progress(scenario_)) return;
+  const sim::CheckList::Entry& gap = checks.entries().at(linearizability_rule);
+  outcome.verdict = sim::RunVerdict::undecided;
+  outcome.reasons.insert(outcome.reasons.begin(),
+                         sim::not_checked_text({linearizability_rule}, gap.reason, gap.remedy));
 }
 
 void ServiceChecker::add_witnesses(std::set<std::string>& witnesses) const {

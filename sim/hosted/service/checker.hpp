@@ -29,7 +29,7 @@ class ServiceChecker {
   // Checks the clients' history together with that of the nodes. May make the outcome undecided.
   [[nodiscard]] std::optional<sim::Violation> judge(
       Instant now, const std::vector<sim::HistoryOperation>& of_clients, sim::Outcome& outcome);
-  // Call this last. Qualifies a pass for which judge() had no result to check.
+  // Call this last. Lists the check, and qualifies a pass for which judge() had nothing to check.
   void amend(sim::Outcome& outcome) const;
   void add_witnesses(std::set<std::string>& witnesses) const;
 
@@ -41,7 +41,7 @@ class ServiceChecker {
 
  private:
   void require_known_request(NodeId node, const Answer<Payload>& answer) const;
-  void note_evidence(const std::vector<sim::HistoryOperation>& history);
+  void note_evidence(Instant now, const std::vector<sim::HistoryOperation>& history);
 
   const Service& service_;
   const sim::Scenario& scenario_;
@@ -52,6 +52,8 @@ class ServiceChecker {
   std::string searched_;  // the requests and replies since the search began
   bool invoked_ = false, completed_ = false;
   bool result_wanted_ = false, result_seen_ = false;  // of operations that return something
+  bool write_wanted_ = false, write_seen_ = false;
+  bool has_run_ = false, gave_up_ = false;  // the search for an order
 };
 
 }  // namespace lockstep::hosted

@@ -80,6 +80,7 @@ Word explore_word() {
   word.flag("--recompute", flags.options.recompute,
             "run the state machine for every transition, and exit 3 if a repeated step differs");
   word.flag("--out FOLDER", flags.out, "folder for the scenario files of violations and goals");
+  flags.scenario.add_strict_flag(word);
   word.flag("--json", flags.json, "print only one JSON object");
   word.runs([&] { return explore_file(flags); });
   return word;

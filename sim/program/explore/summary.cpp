@@ -159,6 +159,8 @@ Json summarise_search(const Scenario& scenario, const explore::Report& report,
                {"checked_at_end", report.rules.at_end},
                {"checked_in_part", report.rules.partly},
                {"not_checked", report.unchecked},
+               {"checks", report.checks.json()},
+               {"check_warnings", report.checks.warnings()},
                {"ignored", ignored_rules(scenario)},
                {"witnesses", std::vector(report.witnesses.begin(), report.witnesses.end())},
                {"unreached", report.unreached}};
@@ -181,7 +183,7 @@ void print_search(const Json& summary) {
   list("checked after every step", "checked");
   list(fmt::format("checked in {} end states", count("end_states")), "checked_at_end");
   list("checked in part, so a violation may be missed", "checked_in_part");
-  list("not checked", "not_checked");
+  for (const Json& line : summary["check_warnings"]) fmt::print("{}\n", line.get<std::string>());
   list("coverage conditions met", "witnesses");
   fmt::print("{} distinct states, {} generated, depth {}, in {:.2f} s\n", count("states"),
              count("generated"), count("depth"), summary["seconds"].get<double>());

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <map>
 
@@ -30,6 +31,7 @@ Json answer_of(const Scenario& scenario, const Outcome& outcome) {
               {"digest", outcome.digest},
               {"steps", outcome.steps},
               {"judged", evidence_of(outcome).json()},
+              {"checks", outcome.checks.json()},
               {"delivered", outcome.delivered},
               {"ended_ns", outcome.ended.ns()},
               {"struck", struck},
@@ -52,10 +54,13 @@ std::string perform(const CampaignPlan& plan, const std::string& task) {
   }
   const std::string name = "seed-" + std::to_string(seed);
   const std::string text = scenario_of(plan, recipe).dump();
-  const Scenario scenario = parse_scenario(name, text);
+  Scenario scenario = parse_scenario(name, text);
+  scenario.expect.strict = false;  // strict mode applies to the sum of the runs
   RunOptions options;
   options.keep_history = false;
   options.search_steps = campaign_search_steps;
+  // The test can cost as much as three runs.
+  options.tests_shared_state = seed - plan.first < 4 || seed % 64 == 1;
   std::optional<guided::Observer> observer;
   if (recipe.method != guided::Recipe::Method::broad) observer.emplace(scenario);
   hosted::SeenEvents events;
@@ -125,6 +130,8 @@ class Campaign {
       if (result_.interrupted) break;
       if (events_.tick) events_.tick(result_);
     }
+    list_liveness();
+    result_.strict = plan_.strict;
     return std::move(result_);
   }
 
@@ -133,6 +140,24 @@ class Campaign {
     guided::Recipe recipe;
     std::optional<std::uint64_t> digest;  // of its first time, when this is its second
   };
+
+  // A campaign chooses the deadlines itself, so its remedy differs from that of a run.
+  void list_liveness() {
+    const Protocol& protocol = protocol_named(plan_.protocol);
+    const Json never_seen = result_.never_seen.json(protocol);
+    for (const Json& name : never_seen.at("liveness")) {
+      const auto rule = name.get<std::string>();
+      if (std::ranges::count(plan_.settings.ignored, rule) > 0) {
+        result_.checks.waived(rule, "expect.ignore");
+      } else if (plan_.budget == Budget::none) {
+        result_.checks.waived(rule, "--budget none");
+      } else if (!result_.checks.is_judged(rule)) {
+        result_.checks.skipped(rule, "liveness was never required",
+                               "check recovers_within and latency in the protocol's fuzzing "
+                               "declaration, or try more seeds");
+      }
+    }
+  }
 
   [[nodiscard]] double seconds_since_start() const {
     return std::chrono::duration<double>(Clock::now() - start_).count();
@@ -212,6 +237,7 @@ class Campaign {
     result_.messages += told.at("delivered").get<double>();
     result_.steps += told.at("steps").get<double>();
     result_.judged += CheckEvidence::from_json(told.at("judged"));
+    result_.checks += CheckList::from_json(told.at("checks"));
     result_.never_seen.add(told.at("seen"));
     for (const Json& warning : told.at("warnings")) {
       if (result_.warnings.size() < campaign_warnings)

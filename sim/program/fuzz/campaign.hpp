@@ -43,6 +43,7 @@ struct CampaignPlan {
   std::optional<std::uint64_t> dies, hangs;  // for tests: the run of this seed does
   guided::Strategies strategies = {};
   CampaignSettings settings = {};
+  bool strict = false;  // a check that no run judged makes the campaign undecided
 };
 
 struct Finding {
@@ -65,6 +66,8 @@ struct CampaignResult {
   CheckEvidence judged = {};
   NeverSeen never_seen = {};
   std::set<std::string> warnings = {};  // the distinct Outcome::protocol_warnings
+  CheckList checks = {};
+  bool strict = false;  // as in the plan
 };
 
 // Whether the scenario of a seed depends on the campaign's earlier runs (sim/search/guided).

@@ -42,7 +42,7 @@ struct FuzzFlags {
   unsigned jobs = 1, twice = 5;
   std::uint64_t patience = 60;
   std::optional<std::uint64_t> stop_at, print, dies, hangs;
-  bool json = false, no_write = false;
+  bool json = false, no_write = false, strict = false;
 };
 
 // "A..B", "A.." or "A".
@@ -182,6 +182,7 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
           "is " + own + "; call " + own_command() + " fuzz " + command_argument(own));
     }
     require_loop(base);
+    plan.strict = base.expect.strict;
     plan.written = Json::parse(base.resolved);
     plan.base = anchored(plan.written, flags.from);
   }
@@ -201,6 +202,10 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
     plan.time = std::chrono::minutes(1);
   }
   read_strategies(flags.without, plan);
+  const auto is_strict = [](const auto& one) {
+    return one.first == "expect.strict" && one.second == "true";
+  };
+  if (flags.strict || std::ranges::any_of(read_overrides(flags), is_strict)) plan.strict = true;
   plan.jobs = flags.jobs;
   plan.twice_percent = flags.twice;
   plan.patience = std::chrono::seconds(flags.patience);
@@ -431,6 +436,7 @@ Word fuzz_word() {
   word.flag("--print SEED", flags.print,
             "print the scenario generated from this seed without running it");
   word.flag("--no-write", flags.no_write, "do not save failing scenarios");
+  word.flag("--strict", flags.strict, "exit 2 if a declared check was never judged");
   word.flag("--junit FILE", flags.junit, "also write a JUnit XML report");
   word.flag("--json", flags.json, "print only one JSON object");
   // For tests: the run of this seed aborts, or never ends.

@@ -86,8 +86,7 @@ std::string NeverSeen::text(const Protocol& protocol) const {
       {"messages", "messages never received"},
       {"timers", "timers never fired"},
       {"requests", "requests never made"},
-      {"coverage", "coverage conditions never met"},
-      {"liveness", "liveness rules never required"}};
+      {"coverage", "coverage conditions never met"}};
   const Json lists = json(protocol);
   std::string lines;
   for (const auto& [kind, label] : labels) {

@@ -19,7 +19,8 @@ class NeverSeen {
 
   // Lists of names by kind. Only a hosted protocol has "messages", "timers" and "requests".
   [[nodiscard]] Json json(const Protocol& protocol) const;
-  // One line for each of those lists that is not empty.
+  // One line for each of those lists that is not empty. The list of checks names the liveness
+  // rules.
   [[nodiscard]] std::string text(const Protocol& protocol) const;
 
  private:

@@ -17,7 +17,8 @@ std::string why_undecided(const CampaignResult& result) {
     return fmt::format("timed out: {} runs; raise --patience", result.timed_out);
   if (result.runs == 0) return "no run was started; raise --minutes or --stop-at";
   if (std::string gap = result.judged.gap(); !gap.empty()) return gap;
-  return result.undecided == result.runs ? "every run was undecided" : "";
+  if (result.undecided == result.runs) return "every run was undecided";
+  return result.strict ? result.checks.strict_objection() : "";
 }
 
 static const char* campaign_verdict(const CampaignResult& result) {
@@ -43,6 +44,8 @@ Json CampaignSummary::json() const {
   Json out{{"protocol", plan.protocol},
            {"verdict", campaign_verdict(result)},
            {"judged", result.judged.json()},
+           {"checks", result.checks.json()},
+           {"check_warnings", result.checks.warnings(false)},
            {"first_seed", plan.first},
            {"last_seed", result.last_seed.value_or(plan.first)},
            {"runs", result.runs},
@@ -86,7 +89,7 @@ std::string CampaignSummary::text() const {
   for (const std::string& warning : result.warnings) out += "warning: " + warning + "\n";
   if (!settings.empty()) out += fmt::format("settings: {}\n", fmt::join(settings, ", "));
   if (result.findings == 0) out += result.never_seen.text(protocol_named(plan.protocol));
-  out += "judged: " + result.judged.text() + "\n";
+  out += "judged: " + result.judged.text() + "\n" + result.checks.text(false);
   if (const std::string why = why_undecided(result); !why.empty()) out += why + "\n";
   return out + fmt::format("verdict: {}  seeds: {}..{}  undecided: {}  findings: {}{}\n",
                            campaign_verdict(result), plan.first,
@@ -106,8 +109,12 @@ void CampaignSummary::write_junit_report(const std::string& path) const {
     cases.push_back({finding.end.fingerprint, failure, finding.end.text,
                      fmt::format("seed {}: {}\nagain: {}", finding.seed, finding.end.text, again)});
   }
-  for (const std::string& rule : plan.settings.ignored)
-    cases.push_back({rule, skipped, "the rule is ignored"});
+  for (const auto& [name, check] : result.checks.entries()) {
+    if (check.judged > 0) continue;
+    cases.push_back({name, skipped,
+                     check.waived ? "the rule is ignored"
+                                  : not_checked_text({name}, check.reason, check.remedy)});
+  }
   write_junit(path, "fuzz " + plan.protocol, cases);
 }
 

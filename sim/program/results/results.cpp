@@ -151,6 +151,8 @@ nlohmann::ordered_json summary_json(const RunRecord& record) {
           {"witnesses", outcome.witnesses},
           {"steps", outcome.steps},
           {"judged", evidence_of(outcome).json()},
+          {"checks", outcome.checks.json()},
+          {"check_warnings", outcome.checks.warnings()},
           {"messages", messages_json(outcome.messages)},
           {"bottleneck", bottleneck_json(outcome)},
           {"utilisation", utilisation_json(outcome)},

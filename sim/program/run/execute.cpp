@@ -2,6 +2,7 @@
 
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/exploration.hpp"
+#include "sim/world/declared_checks.hpp"
 #include "sim/world/edited_run.hpp"
 #include "sim/world/fabric/fabric.hpp"
 #include "sim/world/registry.hpp"
@@ -27,8 +28,8 @@ FabricKind fabric_of(const std::string& place, const std::string& name) {
   return name == "simgrid" ? FabricKind::simgrid : FabricKind::loop;
 }
 
-Outcome execute(const Scenario& scenario, [[maybe_unused]] FabricKind kind,
-                const RunOptions& options) {
+static Outcome simulate_on(const Scenario& scenario, [[maybe_unused]] FabricKind kind,
+                           const RunOptions& options) {
   if (scenario.exploration && scenario.exploration->schedule)
     return run_scheduled(scenario, options);
   std::unique_ptr<Fabric> fabric;
@@ -46,6 +47,12 @@ Outcome execute(const Scenario& scenario, [[maybe_unused]] FabricKind kind,
   if (scenario.edits && options.listener)
     own.listener = without_edited_arrivals(*scenario.edits, options.listener);
   return runner_of(scenario.protocol)(scenario, *fabric, own);
+}
+
+Outcome execute(const Scenario& scenario, FabricKind kind, const RunOptions& options) {
+  Outcome outcome = simulate_on(scenario, kind, options);
+  conclude_checks(scenario, outcome);
+  return outcome;
 }
 
 }  // namespace lockstep::sim

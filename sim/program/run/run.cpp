@@ -24,6 +24,7 @@
 #include "sim/report/diagnosis/chain_text.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/ignored_rules.hpp"
+#include "sim/world/declared_checks.hpp"
 #include "sim/world/evidence.hpp"
 #include "sim/world/registry.hpp"
 #include "sim/world/trace/json_text.hpp"
@@ -150,6 +151,7 @@ Outcome run_on_real_nodes(const RunFlags& flags, const std::string& program,
   for (const std::string& line : result.differences) {
     if (!flags.quiet && !flags.json) fmt::print("differs from the simulator: {}\n", line);
   }
+  conclude_checks(*record.scenario, result.outcome);
   return std::move(result.outcome);
 }
 
@@ -249,6 +251,7 @@ int run(const RunFlags& flags) {
   if (!flags.quiet) {
     print_timeline(scenario, recording, outcome);
     fmt::print("judged: {}\n", evidence_of(outcome).text());
+    fmt::print("{}", outcome.checks.judged_line());
     fmt::print("{}", bottleneck_line(scenario, outcome));
     if (!path.empty()) fmt::print("report: {}/report.html\n", path);
     if (!recording.complete()) {
@@ -273,6 +276,7 @@ RunFlags& add_common_flags(Word& word, const std::string& default_fabric) {
   word.flag("--shiviz-events N", flags.shiviz_events,
             "maximum number of events in trace.shiviz; the most significant are kept (default: "
             "1000, which ShiViz opens quickly)");
+  flags.scenario.add_strict_flag(word);
   word.flag("--json", flags.json, "print only one JSON object on stdout");
   word.flag("--quiet", flags.quiet, "print only the verdict");
   word.runs([&] {

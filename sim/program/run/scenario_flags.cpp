@@ -19,6 +19,15 @@ void ScenarioFlags::add_to(command_line::Word& word, const std::string& default_
             "override a scenario value, as in --set config.heartbeat=\"20 ms\"; may be repeated");
 }
 
+void ScenarioFlags::add_strict_flag(command_line::Word& word) {
+  command_line::Value value(strict);
+  value.take = [this, take_switch = value.take](const std::string& text) {
+    take_switch(text);
+    settings.emplace_back(strict ? "expect.strict=true" : "expect.strict=false");
+  };
+  word.flag("--strict", value, "exit 2 if a declared check was never judged");
+}
+
 Scenario ScenarioFlags::load() const {
   return load_scenario(file, overrides_from(file, settings, seed));
 }

@@ -144,8 +144,9 @@ int replay_sweep(const KeptRuns& kept, unsigned processes, bool json) {
   std::uint64_t compared = 0;
   RecordedFigures figures(read_whole(kept.folder / "runs.csv", "run the sweep again"));
   Jobs jobs = jobs_of(kept.work, std::move(numbers), processes);
-  jobs.take = [&](std::uint64_t number, const std::string& table, bool failed) {
+  jobs.take = [&](std::uint64_t number, std::string table, bool failed) {
     if (failed) return;
+    take_checks(table);
     ++compared;
     const std::string digest = digests_in(table)[number], recorded = kept.digests.at(number);
     if (digest == recorded) return figures.compare(number, table);

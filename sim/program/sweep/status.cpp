@@ -27,7 +27,8 @@ int tell_finished(const SweepFlags& flags, const OpenedSweep& sweep) {
   const auto path = sweep.folder / "runs.csv";
   std::istringstream lines(read_whole(path, "run the sweep again"));
   const JudgedSweep judged = judge_sweep(sweep.work.scenario, lines.str());
-  const SweepVerdict verdict = sweep_verdict(sweep.work, lines.str(), judged);
+  const SweepVerdict verdict =
+      sweep_verdict(sweep.work, lines.str(), judged, SweepChecks::from_json(sweep.of_tables));
   std::uint64_t runs = 0, not_passed = 0;
   std::string line;
   std::getline(lines, line);
@@ -95,7 +96,7 @@ int sweep_status(const SweepFlags& flags) {
   if (!found.missing.empty()) return exit_undecided;
   const std::string runs = shards.merged();
   const JudgedSweep judged = judge_sweep(sweep.work.scenario, runs);
-  const SweepVerdict verdict = sweep_verdict(sweep.work, runs, judged);
+  const SweepVerdict verdict = sweep_verdict(sweep.work, runs, judged, checks_of(shards));
   if (!flags.json) {
     print_judged(judged, false);
     verdict.print(false);

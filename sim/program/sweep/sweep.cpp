@@ -40,8 +40,11 @@ int sweep_part(const SweepFlags& flags) {
     return results.interrupted ? exit_interrupted : exit_internal;
   }
   std::uint64_t not_passed = 0;
-  for (const auto& [number, answer] : results.answers)
+  SweepChecks checks;
+  for (auto& [number, answer] : results.answers) {
+    checks += take_checks(answer);
     not_passed += !row_passed(std::string_view(answer).substr(answer.find('\n') + 1));
+  }
   const bool whole = !results.interrupted && results.errors.empty();
   const fs::path path =
       sweep.home / (whole ? fmt::format("runs.{}-of-{}.csv", place, of) : incomplete_table);
@@ -50,7 +53,7 @@ int sweep_part(const SweepFlags& flags) {
   const auto& twins = sweep.work.twins;
   const std::string findings = twins ? twins->save_findings(runs, sweep.home) : "";
   if (!flags.quiet) fmt::print("{}", findings);
-  const SweepVerdict verdict = sweep_verdict(sweep.work, runs, {});
+  const SweepVerdict verdict = sweep_verdict(sweep.work, runs, {}, checks);
   verdict.print(flags.quiet);
   const std::chrono::duration<double> wall = std::chrono::steady_clock::now() - start;
   fmt::print("{} runs of {} in {:.1f} s on {}, {} not passed: {}\n", results.answers.size(),
@@ -79,7 +82,7 @@ void refuse_contradictions(const SweepFlags& flags) {
   };
   if (flags.of_folder())
     refuse(
-        {"--set", "--seed", "--fabric"},
+        {"--set", "--seed", "--fabric", "--strict"},
         "cannot be changed for an existing sweep folder; omit the flag, or name the scenario file");
   if (flags.of_folder() && !flags.afresh)
     refuse({"--out", "--shards"},
@@ -157,6 +160,7 @@ Word sweep_word() {
   word.flag("--afresh", flags.afresh,
             "start over instead of resuming an interrupted sweep; for a sweep folder, run its "
             "sweep again");
+  flags.scenario.add_strict_flag(word);
   word.flag("--quiet", flags.quiet, "print only the last line");
   word.runs([&] { return sweep(flags); });
   return word;

@@ -87,11 +87,13 @@ void add_evidence_columns(const SweepWork& work, Outcome& outcome) {
 }
 
 SweepVerdict sweep_verdict(const SweepWork& work, const std::string& runs,
-                           const JudgedSweep& assertions) {
+                           const JudgedSweep& assertions, const SweepChecks& checks) {
   const SweepTally tally = tally_runs(runs, work.points.size());
   CheckEvidence total;
   for (const auto& [point, evidence] : tally.by_point) total += evidence;
   SweepVerdict result;
+  result.checks = checks;
+  if (assertions.rows > 0) result.checks.list.judged("expect.sweep");
   result.incomplete_windows = tally.incomplete_windows;
   for (const Scenario& point : work.at_point) {
     for (const std::string& rule : ignored_rules(point)) result.ignored.insert(rule);
@@ -99,6 +101,8 @@ SweepVerdict sweep_verdict(const SweepWork& work, const std::string& runs,
   if (!tally.by_point.empty()) result.judged = total;
   if (!assertions.broken.empty() || tally.passed + tally.undecided < tally.runs) return result;
   if (result.judged) result.reason = gap_of_sweep(work, tally, total);
+  if (result.reason.empty() && work.scenario.expect.strict)
+    result.reason = checks.list.strict_objection();
   // In a sweep that judged something, an undecided run counts as a run that did not pass.
   const bool judged_nothing = !result.reason.empty() || tally.passed == 0;
   result.exit_code = judged_nothing        ? exit_undecided
@@ -112,7 +116,10 @@ SweepVerdict sweep_verdict(const SweepWork& work, const std::string& runs,
 
 void SweepVerdict::print(bool quiet) const {
   if (judged && !quiet) fmt::print("judged: {}\n", judged->text());
-  for (const std::string& rule : ignored) fmt::print("not checked: {} (expect.ignore)\n", rule);
+  if (!quiet) fmt::print("{}", checks.list.judged_line());
+  // With --quiet, only the checks that no run judged are worth a line.
+  for (const std::string& line : checks.list.warnings(!quiet)) fmt::print("{}\n", line);
+  for (const std::string& line : checks.warnings) fmt::print("warning: {}\n", line);
   if (incomplete_windows > 0 && !quiet) {
     fmt::print(
         "warning: in {} of the runs, the measured window has no successful operation or over 1 % "
@@ -125,6 +132,8 @@ void SweepVerdict::print(bool quiet) const {
 
 Json SweepVerdict::json() const {
   Json members{{"verdict", name_of(verdict)}, {"judged", judged ? judged->json() : Json()}};
+  members.update(checks.json());
+  members["check_warnings"] = checks.list.warnings();
   if (!reason.empty()) members["reason"] = reason;
   if (!ignored.empty()) members["ignored"] = ignored;
   if (incomplete_windows > 0) members["incomplete_windows"] = incomplete_windows;

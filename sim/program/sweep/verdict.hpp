@@ -1,5 +1,4 @@
-// The verdict of a sweep and what it judged. Both come from runs.csv alone, so they do not depend
-// on where or when the shards ran.
+// The verdict of a sweep and what it judged. Neither depends on where or when the shards ran.
 #pragma once
 
 #include <optional>
@@ -23,6 +22,7 @@ struct SweepVerdict {
   int exit_code = exit_violated;
   std::set<std::string> ignored = {};    // rules, at any point
   std::uint64_t incomplete_windows = 0;  // runs that `run` would warn about
+  SweepChecks checks = {};
 
   void print(bool quiet) const;
   [[nodiscard]] Json json() const;
@@ -30,6 +30,7 @@ struct SweepVerdict {
 
 // Throws OutputError if `runs` is not a table of this sweep.
 [[nodiscard]] SweepVerdict sweep_verdict(const SweepWork& work, const std::string& runs,
-                                         const JudgedSweep& assertions);
+                                         const JudgedSweep& assertions,
+                                         const SweepChecks& checks = {});
 
 }  // namespace lockstep::sim

@@ -140,7 +140,7 @@ int finish(const SweepFlags& flags, const OpenedSweep& sweep, std::uint64_t not_
   const SweepShards shards = sweep.shards();
   const std::string runs = shards.merged(), points = points_table(runs);
   const JudgedSweep judged = judge_sweep(sweep.work.scenario, runs);
-  const SweepVerdict verdict = sweep_verdict(sweep.work, runs, judged);
+  const SweepVerdict verdict = sweep_verdict(sweep.work, runs, judged, checks_of(shards));
   auto manifest = sweep.plan.manifest;
   manifest.update(verdict.json());
   if (judged.rows > 0) write_whole(sweep.folder / "claims.csv", judged.table);

@@ -12,6 +12,7 @@
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/world/byzantine/declaration.hpp"
+#include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -38,6 +39,8 @@ void fit_columns(const SweepWork& work, Outcome& outcome) {
 SweepWork::SweepWork(Scenario of, FabricKind on)
     : scenario(std::move(of)), fabric(on), points(sweep_points(scenario.sweep)) {
   for (const Overrides& point : points) at_point.push_back(scenario_at(scenario, point));
+  // Strict mode applies to the sum of the runs.
+  for (Scenario& one : at_point) one.expect.strict = false;
   figures = figures_of(at_point.front());
   for (const Scenario& one : at_point) {
     const FigureSpecs own = figures_of(one);
@@ -54,6 +57,7 @@ Scenario scenario_of_run(const SweepWork& work, std::uint64_t number) {
   if (work.twins) {
     Scenario one = parse_scenario(work.scenario.file, work.twins->scenario_of(number).dump());
     if (predates_queues(work.scenario)) one.network.queues = false;
+    one.expect.strict = false;
     return one;
   }
   const SweepRun run = sweep_run(work.scenario, number);
@@ -82,9 +86,16 @@ Jobs jobs_of(const SweepWork& work, std::vector<std::uint64_t> runs, unsigned pr
     fit_columns(work, outcome);
     add_evidence_columns(work, outcome);
     return runs_header(work.scenario, outcome) +
-           runs_row(work.scenario, run, work.points[run.point], outcome);
+           runs_row(work.scenario, run, work.points[run.point], outcome) + checks_line(outcome);
   };
   return jobs;
+}
+
+SweepChecks checks_of(const SweepShards& shards) {
+  SweepChecks total;
+  for (std::uint64_t shard = 1; shard <= shards.plan().shards; ++shard)
+    total += SweepChecks::from_json(Json::parse(shards.checks(shard)));
+  return total;
 }
 
 ShardsPerformed perform_shards(const SweepWork& work, const SweepShards& shards,
@@ -99,6 +110,7 @@ ShardsPerformed perform_shards(const SweepWork& work, const SweepShards& shards,
   struct Open {
     std::map<std::uint64_t, std::string> rows;
     std::string failed;
+    SweepChecks checks;
   };
   std::map<std::uint64_t, Open> open;
   Jobs jobs = jobs_of(work, std::move(runs), processes);
@@ -109,9 +121,10 @@ ShardsPerformed perform_shards(const SweepWork& work, const SweepShards& shards,
       one.failed += fmt::format("{}run {}: {}", one.failed.empty() ? "" : "\n", number, text);
       return;
     }
+    one.checks += take_checks(text);
     one.rows.emplace(number, std::move(text));
     if (one.rows.size() < (plan.runs - shard) / plan.shards + 1) return;
-    shards.keep(shard, table_of(one.rows));
+    shards.keep(shard, table_of(one.rows), json_text(one.checks.json()));
     open.erase(shard);
   };
   JobResults results = run_jobs(jobs, done);

@@ -11,6 +11,7 @@
 #include "sim/program/common/worker_pool.hpp"
 #include "sim/program/results/sweep/shards.hpp"
 #include "sim/program/run/execute.hpp"
+#include "sim/program/sweep/checks.hpp"
 #include "sim/scenario/figures.hpp"
 #include "sim/scenario/parse.hpp"
 
@@ -37,7 +38,7 @@ struct SweepWork {
 // The table of some runs: the header, then a row a run.
 [[nodiscard]] std::string table_of(const std::map<std::uint64_t, std::string>& rows);
 
-// Each answer is a table of that run alone.
+// Each answer is a table of that run alone, and then its checks_line().
 [[nodiscard]] Jobs jobs_of(const SweepWork& work, std::vector<std::uint64_t> runs,
                            unsigned processes);
 
@@ -46,6 +47,9 @@ struct ShardsPerformed {
   std::vector<std::string> errors;            // one line each
   bool interrupted = false;
 };
+
+// REQUIRES: every shard is done.
+[[nodiscard]] SweepChecks checks_of(const SweepShards& shards);
 
 // Performs `shards` and keeps each as soon as it is done. `done` gets the number of finished runs.
 [[nodiscard]] ShardsPerformed perform_shards(const SweepWork& work, const SweepShards& shards,

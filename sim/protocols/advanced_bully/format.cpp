@@ -168,7 +168,8 @@ ProtocolFormat advanced_bully_format() {
                   {"recoveries_noted", count, "Audit trail entries that record a node as back up"},
                   {"longest_vacancy_ms", duration,
                    "Longest time in which no node was allowed to act as leader, between two "
-                   "leaders that were"}}};
+                   "leaders that were"}},
+      .liveness_rules = {"one coordinator", "acts without quorum", "everyone knows"}};
 }
 
 }  // namespace lockstep::sim

@@ -59,7 +59,8 @@ ProtocolFormat bully_format() {
                   {"coordinator_changes", count, "Times that a different node became coordinator"},
                   {"last_coordinator_ms", instant,
                    "Time at which the last coordinator took over; 0 if there was none",
-                   "last_coordinator_at_ms"}}};
+                   "last_coordinator_at_ms"}},
+      .liveness_rules = {"one coordinator", "highest coordinator", "everyone knows"}};
 }
 
 }  // namespace lockstep::sim

@@ -99,7 +99,8 @@ ProtocolFormat format() {
            {"aborts", count, "Cross-group transactions that were aborted; their clients retry"},
            {"most_groups_led", count,
             "Largest number of groups led by one node at the end of the run"},
-           {"parcels", count, "Message batches that nodes sent each other for their groups"}}};
+           {"parcels", count, "Message batches that nodes sent each other for their groups"}},
+      .liveness_rules = {"move never ends", "change never ends", "lock never ends"}};
 }
 
 }  // namespace lockstep::sim::sharded

@@ -70,6 +70,9 @@ ProtocolFormat format() {
       all.witnesses, {"action_taken", "token_refused", "values_taken_over", "read_at_follower"});
   all.rules = united(united(all.rules, lamport_format().rules),
                      {"older token accepted", "guarded value lost", "stale read", "leaders apart"});
+  all.liveness_rules =
+      united(united(advanced_bully_format().liveness_rules, lamport_format().liveness_rules),
+             {"leaders apart"});
   all.state.push_back({"elected", StateField::Kind::nodes});
   all.state.push_back({"log_leader", StateField::Kind::nodes});
   all.state.push_back({"messages"});

@@ -85,6 +85,7 @@ ProtocolFormat format() {
               "change from nowhere", "stream differs", "lease ends early", "lease never ends",
               "lease outlives its end", "older token accepted", "revoked token accepted",
               "token misjudged", "lease leaked", "lease time lost", "idle watch ends"});
+  all.liveness_rules = {"lease never ends"};
   add_missing(
       all.figures,
       {{"calls", FigureKind::count,

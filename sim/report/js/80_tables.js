@@ -57,6 +57,19 @@ function buildElections() {
   ], campaigns, 40, 'No node started an election.');
 }
 
+function buildChecks() {
+  const checks = [...run.summary?.checks ?? []].sort((a, b) => a.judged - b.judged);
+  const violated = new Set(allViolations().map(({rule}) => rule));
+  const resultOf = (check) => (violated.has(check.name) ? 'violated' : check.judged ? 'judged' : check.waived ? 'switched off' : 'not judged');
+  byId('checks').hidden = checks.length === 0;
+  buildTable('checks', [
+    ['check', '', (check) => check.name],
+    ['result', '', resultOf],
+    ['reason', '', (check) => check.reason ?? ''],
+    ['remedy', '', (check) => check.remedy ?? ''],
+  ], checks, 60, '');
+}
+
 function buildFaults() {
   buildTable('faults', [
     ['at', '', (f) => jump(clock(f.at), -1, f.at)],

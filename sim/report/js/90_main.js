@@ -108,6 +108,7 @@ function startReport(data) {
   buildFaults();
   buildAlterations();
   buildOperations();
+  buildChecks();
   buildAbout();
   afterDrawing.push(drawCharts);
   if (!showAddressed()) showFirst();

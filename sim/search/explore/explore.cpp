@@ -6,6 +6,7 @@
 
 #include "sim/base/file_extension.hpp"
 #include "sim/hosted/machine.hpp"
+#include "sim/hosted/service/checker.hpp"
 #include "sim/hosted/simulation.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/formats.hpp"
@@ -238,7 +239,14 @@ Report explore(const Scenario& given, const Options& options) {
   Report report = searches.run();
   confirm_violations(scenario, report);
   list_unreached(plan_of(scenario), report);
-  if (report.verdict() == Report::Verdict::complete) qualify_verdict(scenario, report);
+  scenario.expect.strict = given.expect.strict;
+  if (!report.witnesses.contains(hosted::result_checked) && given.expect.linearizable == false)
+    scenario.expect.linearizable = false;
+  if (report.verdict() == Report::Verdict::complete) {
+    qualify_verdict(scenario, report);
+  } else {
+    list_checks(scenario, report);
+  }
   if (report.verdict() == Report::Verdict::complete)
     report.caveats.insert(report.caveats.end(), searches.warnings().begin(),
                           searches.warnings().end());

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/search/explore/transitions.hpp"
+#include "sim/world/check_list.hpp"
 
 namespace lockstep::sim::explore {
 
@@ -59,6 +60,7 @@ struct Report {
   std::vector<std::string> caveats = {};  // what the verdict `complete` does not cover
   hosted::RandomUse random_use = hosted::RandomUse::none;
   bool decided = false;  // some node of a Byzantine protocol reported a decision
+  CheckList checks = {};
 };
 
 // Throws ScenarioError and NotDeterministic.

@@ -344,6 +344,7 @@ class Environment final : public FaultableSimulation, public Console<typename P:
     run.claims.disturbed(run.now, run.recovery);
     if (run.scenario.expect.claims.recovers_each_within) step.collect_violations();
     run.recovery.disturbed(run.now);
+    run.quiet_checks = {};
     run.changed = true;
     if constexpr (provides::disturbed<P>) step.watch.disturbed();
   }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "sim/scenario/formats.hpp"
 #include "sim/world/faults/conditions.hpp"
 #include "sim/world/step/checked_step.hpp"
 #include "sim/world/step/run_state.hpp"
@@ -35,6 +36,7 @@ class ClusterChecks {
     if (run_.endpoints.clients == 0) run_.recovery.recovered = run_.recovery.agreed;
     // Slow or one-way links, partial partitions, bursts and wrong clocks do not count as quiet.
     if (quiet && run_.faults.is_even() && run_.channels.links().clear_cut(view.groups)) {
+      run_.quiet_checks.liveness = true;
       step_.watch.judge_quiet(run_.now, view);
       if (!step_.watch.violations().empty()) step_.collect_violations();
     }
@@ -47,7 +49,12 @@ class ClusterChecks {
     if (!run_.ends_early()) run_.now = run_.end;
     check_recovery();
     run_.load.end(run_.now);
-    if (!run_.options.director) step_.watch.finished(run_.now, step_.cluster());
+    if (!run_.options.director) {
+      const auto view = step_.cluster();
+      run_.nodes_missing = view.groups.size() != 1 || view.groups[0].size() < run_.scenario.nodes;
+      step_.watch.finished(run_.now, view);
+    }
+    note_liveness();
     if constexpr (provides::note_quiet<P>) check_stragglers();
     if constexpr (provides::judge_clients<P>)
       step_.watch.judge_clients(run_.now, run_.recovery.calm_since, run_.load.history(),
@@ -62,6 +69,19 @@ class ClusterChecks {
   }
 
  private:
+  [[gnu::cold]] void note_liveness() {
+    QuietChecks& quiet = run_.quiet_checks;
+    const auto& bound = run_.scenario.expect.recovers_within;
+    const ProtocolFormat* format = run_.scenario.format;
+    quiet.has_unnamed_rules = P::Watch::judges_quiet && format != nullptr && !format->definition &&
+                              format->liveness_rules.empty();
+    if (!bound || quiet.liveness) return;
+    // Without clients, recovery is judged by the same conditions. Other checkers look at the end.
+    quiet.liveness = P::Watch::judges_quiet
+                         ? run_.endpoints.clients == 0 && run_.recovery.agreed.has_value()
+                         : run_.now - run_.recovery.calm_since >= *bound;
+  }
+
   // With `expect.steady`, no leader may be elected while the network is quiet.
   void check_elections() {
     const Expect& expect = run_.scenario.expect;
@@ -74,6 +94,7 @@ class ClusterChecks {
       quiet_at_ = run_.now;
       step_.watch.note_quiet(run_.now);
     }
+    run_.quiet_checks.steady_leader = quiet_at_.has_value();
     const auto [leader, at] = *step_.watch.elected();
     if (at <= quiet) return;
     reported_election_ = true;
@@ -87,9 +108,9 @@ class ClusterChecks {
     if (!quiet_at_ || run_.now - *quiet_at_ < *expect.recovers_within / 2 || !run_.faults.is_even())
       return;
     const auto view = step_.cluster();
-    if (!run_.faults.anybody_is(condition::disloyal) &&
-        run_.channels.links().clear_cut(view.groups))
-      step_.watch.judge_stragglers(run_.now, view);
+    run_.quiet_checks.stragglers = !run_.faults.anybody_is(condition::disloyal) &&
+                                   run_.channels.links().clear_cut(view.groups);
+    if (run_.quiet_checks.stragglers) step_.watch.judge_stragglers(run_.now, view);
   }
 
   RunState& run_;

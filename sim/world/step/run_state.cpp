@@ -1,5 +1,6 @@
 #include "sim/world/step/run_state.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -11,7 +12,7 @@
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/evidence.hpp"
 #include "sim/world/faults/targets.hpp"
-#include "sim/world/ignored_violations.hpp"
+#include "sim/world/stalls.hpp"
 #include "sim/world/verdict.hpp"
 #include "sim/world/workload/window.hpp"
 
@@ -42,6 +43,18 @@ RunState::RunState(const Scenario& run_scenario, Fabric& run_fabric, const RunOp
 }
 
 RunState::~RunState() = default;
+
+bool RunState::awaits_operations() const {
+  if (now < awaited_until) return true;
+  if (!scenario.expect.recovers_within || scenario.format == nullptr ||
+      !scenario.format->definition)
+    return false;
+  const Duration wait = *scenario.until.recovered_for;
+  const auto stalls = find_stalls(scenario, load.history(), recovery.calm_since, now, wait / 2);
+  if (std::ranges::none_of(stalls, &Stall::lasts)) return false;
+  awaited_until = now + std::max(wait, *scenario.expect.recovers_within / 10);
+  return true;
+}
 
 void RunState::report(Violation violation) {
   if (is_ignored(scenario, violation.rule)) return;
@@ -96,8 +109,13 @@ void RunState::end_trace() { options.listener(std::move(traced)); }
 void RunState::begin_outcome(Outcome& outcome, bool checks_linearizability) {
   if (engine) engine->finish(stopped, outcome);
   recovery.finished();
-  if (!stopped && !is_ignored(scenario, "recovery"))
+  if (!stopped && !is_ignored(scenario, "recovery")) {
     judge_recovery(scenario.expect, recovery, now, violations, outcome);
+    judge_stalls(scenario, load.history(),
+                 {recovery.calm_since, now, channels.counts.last_loss,
+                  !faults.is_even() || !channels.links().untouched(), nodes_missing},
+                 violations, outcome);
+  }
   if (checks_linearizability)
     judge_history(scenario.expect, load.history(), now, violations, outcome, options.search_steps);
   channels.add_figures(outcome.figures);
@@ -150,7 +168,10 @@ void RunState::finish_outcome(Outcome& outcome) {
   outcome.ended = now;
   judge_message_account(outcome);
   if (!options.director) judge_evidence(scenario, outcome);
-  note_ignored(scenario, outcome);
+  const RunEnding ending = options.director ? RunEnding::scheduled
+                           : stopped        ? RunEnding::stopped
+                                            : RunEnding::complete;
+  list_declared_checks(scenario, quiet_checks, ending, outcome);
 }
 
 }  // namespace lockstep::sim

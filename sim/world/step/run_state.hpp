@@ -13,6 +13,7 @@
 #include "core/base/random.hpp"
 #include "sim/world/byzantine/engine.hpp"
 #include "sim/world/channels.hpp"
+#include "sim/world/declared_checks.hpp"
 #include "sim/world/disk_meters.hpp"
 #include "sim/world/fabric/fabric.hpp"
 #include "sim/world/faults/injector.hpp"
@@ -40,8 +41,10 @@ struct RunState {
   [[nodiscard, gnu::always_inline]] bool ends_early() const {
     const auto& wait = scenario.until.recovered_for;
     return stopped || (wait && recovery.recovered && faults.none_ahead() &&
-                       now - *recovery.recovered >= *wait);
+                       now - *recovery.recovered >= *wait && !awaits_operations());
   }
+  // Whether a user's service has served one kind of operation, but still owes another.
+  [[nodiscard, gnu::cold]] bool awaits_operations() const;
 
   // The upper bits of a request's ID are the client.
   static constexpr std::uint32_t no_client = 0xFFFFFF;
@@ -104,6 +107,9 @@ struct RunState {
       claims.follows_steps() || !faults.triggers().none() || scenario.ties != Ties::planned;
   Vacancies vacancies{endpoints.nodes};
   std::unique_ptr<byzantine::Engine> engine;  // null unless the protocol is Byzantine
+  QuietChecks quiet_checks;
+  bool nodes_missing = false;     // at the end, some node is down or paused
+  mutable Instant awaited_until;  // awaits_operations() looks at the history again from then on
 };
 
 // Lets a fabric drive the agenda of a run.

@@ -103,8 +103,10 @@ std::string SweepShards::head_of(std::uint64_t shard, const std::string& table) 
                      digest_text(digest.value()));
 }
 
-void SweepShards::keep(std::uint64_t shard, const std::string& table) const {
-  write_whole(path_of(shard, ".csv"), head_of(shard, table) + table, writer_mark());
+void SweepShards::keep(std::uint64_t shard, const std::string& table,
+                       const std::string& checks) const {
+  const std::string text = checks.empty() ? table : checks + "\n" + table;
+  write_whole(path_of(shard, ".csv"), head_of(shard, text) + text, writer_mark());
   forget_failure(shard);
 }
 
@@ -118,6 +120,17 @@ void SweepShards::forget_failure(std::uint64_t shard) const {
 }
 
 std::optional<std::string> SweepShards::table(std::uint64_t shard) const {
+  auto text = contents(shard);
+  if (text && text->starts_with('{')) text->erase(0, text->find('\n') + 1);
+  return text;
+}
+
+std::string SweepShards::checks(std::uint64_t shard) const {
+  const std::string text = contents(shard).value_or("");
+  return text.starts_with('{') ? text.substr(0, text.find('\n')) : "{}";
+}
+
+std::optional<std::string> SweepShards::contents(std::uint64_t shard) const {
   auto text = text_of(path_of(shard, ".csv"));
   if (!text) return std::nullopt;
   std::string table = text->substr(std::min(text->size(), text->find('\n') + 1));

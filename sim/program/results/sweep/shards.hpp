@@ -46,11 +46,13 @@ class SweepShards {
   // OutputError where another one does.
   void lock() const;
 
-  // The table of a shard: a header and its rows in order. Throws OutputError.
-  void keep(std::uint64_t shard, const std::string& table) const;
+  // The table of a shard: a header and its rows in order. `checks` is a JSON object on one line.
+  // Throws OutputError.
+  void keep(std::uint64_t shard, const std::string& table, const std::string& checks = "") const;
   void keep_failure(std::uint64_t shard, const std::string& why) const;
   void forget_failure(std::uint64_t shard) const;
   [[nodiscard]] std::optional<std::string> table(std::uint64_t shard) const;
+  [[nodiscard]] std::string checks(std::uint64_t shard) const;  // "{}" if there are none
 
   [[nodiscard]] ShardSurvey survey() const;
   // Of files only, to watch how they grow.
@@ -60,6 +62,7 @@ class SweepShards {
   void remove() const;
 
  private:
+  [[nodiscard]] std::optional<std::string> contents(std::uint64_t shard) const;
   [[nodiscard]] std::filesystem::path path_of(std::uint64_t shard, const char* ending) const;
   [[nodiscard]] std::string head_of(std::uint64_t shard, const std::string& table) const;
 

@@ -67,6 +67,10 @@ Findings judge_calls(const Scenario& scenario, const Journal& journal,
       journal,
       {!has_fault<ClockFault>(scenario), ending.calm_since, scenario.expect.recovers_within},
       findings);
+  if (has_fault<ClockFault>(scenario)) {
+    for (const char* rule : {"lease ends early", "lease never ends"})
+      outcome.checks.skipped(rule, "a clock fault changes the length of leases", "leave it out");
+  }
   judge_transactions(journal, ending.search_steps / step_weight, findings);
   check_revisions(journal, findings);
   const Ledger ledger(journal);
@@ -76,6 +80,8 @@ Findings judge_calls(const Scenario& scenario, const Journal& journal,
                 ending.search_steps);
   if (!findings.undecided.empty()) {
     outcome.verdict = RunVerdict::undecided;
+    outcome.checks.skipped("strict serializability", "the search for an order reached its limit",
+                           "use fewer clients or more keys");
     outcome.reasons.push_back("strict serializability: " + findings.undecided);
   }
   if (findings.searched > 0) findings.witnesses.insert("order_searched");

@@ -1,0 +1,36 @@
+#include "sim/program/sweep/checks.hpp"
+
+#include <iterator>
+
+#include "sim/world/trace/json_text.hpp"
+
+namespace lockstep::sim {
+
+SweepChecks& SweepChecks::operator+=(const SweepChecks& more) {
+  constexpr std::size_t most_warnings = 20;
+  list += more.list;
+  warnings.insert(more.warnings.begin(), more.warnings.end());
+  while (warnings.size() > most_warnings) warnings.erase(std::prev(warnings.end()));
+  return *this;
+}
+
+Json SweepChecks::json() const { return {{"checks", list.json()}, {"warnings", warnings}}; }
+
+SweepChecks SweepChecks::from_json(const Json& json) {
+  return {CheckList::from_json(json.value("checks", Json::array())),
+          json.value("warnings", std::set<std::string>())};
+}
+
+std::string checks_line(const Outcome& outcome) {
+  const auto& warnings = outcome.protocol_warnings;
+  return json_text(SweepChecks{outcome.checks, {warnings.begin(), warnings.end()}}.json());
+}
+
+SweepChecks take_checks(std::string& answer) {
+  const std::size_t table_size = answer.rfind('\n') + 1;
+  SweepChecks checks = SweepChecks::from_json(Json::parse(answer.substr(table_size)));
+  answer.resize(table_size);
+  return checks;
+}
+
+}  // namespace lockstep::sim

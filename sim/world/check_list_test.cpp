@@ -1,0 +1,35 @@
+#include "sim/world/check_list.hpp"
+
+#include <doctest/doctest.h>
+
+#include <nlohmann/json.hpp>
+
+namespace lockstep::sim {
+namespace {
+
+TEST_CASE("a list of checks adds up in any order, and survives JSON") {
+  CheckList first, second;
+  first.judged("agreement");
+  first.skipped("liveness", "b", "wait");
+  first.waived("validity", "expect.ignore");
+  second.skipped("agreement", "nobody decided", "decide");
+  second.skipped("liveness", "a", "wait");
+  CheckList sum = first, reversed = second;
+  sum += second;
+  reversed += first;
+  CHECK(sum.json() == reversed.json());
+  CHECK(CheckList::from_json(sum.json()).json() == sum.json());
+  CHECK(sum.text() ==
+        "checked: agreement\n"
+        "not checked: validity (expect.ignore)\n"
+        "warning: a, so liveness was not checked; wait\n"
+        "warning: in 1 of 2 runs, nobody decided, so agreement was not checked; decide\n");
+  CHECK(sum.warnings(false).size() == 2);
+  CHECK(sum.strict_objection() ==
+        "strict mode requires every check, but liveness was never judged");
+  sum.judged("liveness");
+  CHECK(sum.strict_objection().empty());
+}
+
+}  // namespace
+}  // namespace lockstep::sim
