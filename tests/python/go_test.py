@@ -110,6 +110,27 @@ func main() {
     })
 }
 """
+COUNTER = """\
+package main
+
+import . "lockstep"
+
+type counter struct{ node *Node }
+
+func (c *counter) Step(event Event) {
+    var body struct{ Count uint64 }
+    if event.Kind == Started {
+        c.node.Send(1, "count", map[string]any{"count": 1})
+    } else if event.Decode(&body); body.Count != 1 {
+        panic("a wrong count")
+    }
+}
+
+func main() {
+    Serve(Protocol[*counter]{New: func(node *Node) *counter { return &counter{node} },
+        Description: Description{Messages: []Type{{Name: "count", Fields: []Field{{Name: "count", Kind: "integer"}}}}}})
+}
+"""
 
 
 class Go(Project):
@@ -171,6 +192,25 @@ class Go(Project):
                                                disk={"bandwidth": "8 Mbps"}))["figures"]
             self.assertAlmostEqual(figures["bytes_sent"], 10_000, delta=20, msg=kind)
             self.assertAlmostEqual(figures["disk_utilisation"] * 1e6, figures["bytes_sent"], places=2, msg=kind)
+
+    def test_only_a_traitors_message_is_dropped_for_its_type(self):
+        def lie(value, *more, code):
+            does = [{"lie": {"field": "count", "set": value}}, *more]
+            return self.simulate(protocol="my_ring/my_ring", code=code,
+                                 faults=[{"at": "0 s", "traitor": {"who": "n2", "does": does}}])
+        (self.project / "main.go").write_text(COUNTER)
+        self.build()
+        lie(-1, code=0)
+        lie(-1, {"forge": {"as": "n3"}}, code=0)
+        self.assertRegex(lie(2, code=1), r"a wrong count(.|\n)*main.go:12")
+        self.build('"count": 1', '"count": -1')
+        self.assertIn("cannot unmarshal", self.simulate(protocol="my_ring/my_ring", code=1))
+
+    def test_a_misspelt_status_is_named(self):
+        self.build(") Status()", ") Stats()")
+        self.assertIn("rename it to Status", self.run_first(code=65))
+        self.build(") Stats()", ") status()")
+        self.assertIn("warning: the protocol declares roles", self.simulate(protocol="my_ring/my_ring"))
 
     def test_wrong_arguments_are_refused(self):
         for words in (["lockstep", "--go"], ["v2", "--go"], ["Ring", "--go"], ["my_ring", "--go"],

@@ -31,7 +31,8 @@ func failureOf(cause any, library string) failure {
 	for more {
 		frame, more = frames.Next()
 		result.Details += fmt.Sprintf("%s\n    %s:%d\n", frame.Function, frame.File, frame.Line)
-		if culprit == "" && !isStandard(frame, standardLibrary) {
+		isPassedOn := strings.HasPrefix(frame.Function, "lockstep.stepUnlessUnfit")
+		if culprit == "" && !isStandard(frame, standardLibrary) && !isPassedOn {
 			culprit = frame.Function
 		}
 	}

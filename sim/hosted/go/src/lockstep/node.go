@@ -1,6 +1,7 @@
 package lockstep
 
 import (
+	"bytes"
 	"encoding/json"
 	"math/rand"
 	"time"
@@ -26,11 +27,33 @@ type Payload struct {
 	Body json.RawMessage `json:"body"`
 }
 
-// Decode stores the body in the value that target points to.
+// Decode stores the body in the value that target points to. If a traitor or a fault has made a message unfit for that
+// value, Decode ends the step, so that the message is dropped. Any other error is a panic.
 func (p Payload) Decode(target any) {
-	if len(p.Body) > 0 {
-		Must(json.Unmarshal(p.Body, target))
+	if len(p.Body) == 0 {
+		return
 	}
+	err := json.Unmarshal(p.Body, target)
+	if _, isMisuse := err.(*json.InvalidUnmarshalError); err != nil && !isMisuse {
+		panic(unfitBody{err, p.Body})
+	}
+	Must(err)
+}
+
+type unfitBody struct {
+	error
+	body json.RawMessage
+}
+
+// stepUnlessUnfit delivers a message that a traitor or a fault may have changed.
+func stepUnlessUnfit(machine Machine, event Event) {
+	defer func() {
+		cause := recover()
+		if unfit, ok := cause.(unfitBody); cause != nil && !(ok && bytes.Equal(unfit.body, event.Body)) {
+			panic(cause)
+		}
+	}()
+	machine.Step(event)
 }
 
 // Event is the input of a step. Each member names the kinds that set it.

@@ -53,6 +53,7 @@ type command struct {
 	Checks  bool
 	Traced  bool
 	Crashed bool
+	Altered bool
 	Rules   []string
 	Groups  [][]NodeID
 }
@@ -72,6 +73,7 @@ type session[M Machine] struct {
 	Protocol[M]
 	open     command
 	ignored  map[string]bool
+	faulty   map[NodeID]bool
 	machines map[uint64]*instance[M]
 	observed map[NodeID]*instance[M]
 }
@@ -90,13 +92,18 @@ func (s *session[M]) answerOrFail(line []byte) (answer any) {
 func (s *session[M]) answer(c command) any {
 	switch c.Op {
 	case "describe":
+		warnings, err := reviewStatus[M](s.Roles)
+		if err != nil {
+			return failure{Error: err.Error()}
+		}
 		return struct {
 			Version int `json:"version"`
 			Description
 			Invariants []string `json:"invariants"`
 			Liveness   []string `json:"liveness"`
 			Layouts    layouts  `json:"wire_layouts,omitempty"`
-		}{1, s.Description, names(s.Invariants), names(s.Liveness), s.Sizes.layouts()}
+			Warnings   []string `json:"warnings,omitempty"`
+		}{1, s.Description, names(s.Invariants), names(s.Liveness), s.Sizes.layouts(), warnings}
 	case "configure":
 		if s.Validate != nil {
 			if err := s.Validate(c.Config); err != nil {
@@ -107,12 +114,14 @@ func (s *session[M]) answer(c command) any {
 		for number := range s.machines {
 			s.destroy(number)
 		}
-		s.open, s.ignored = c, map[string]bool{}
+		s.open, s.ignored, s.faulty = c, map[string]bool{}, map[NodeID]bool{}
 		s.machines, s.observed = map[uint64]*instance[M]{}, map[NodeID]*instance[M]{}
 	case "ignore":
 		for _, rule := range c.Rules {
 			s.ignored[rule] = true
 		}
+	case "corrupted":
+		s.faulty[c.Node] = true
 	case "create":
 		random := rand.New(rand.NewSource(c.Seed))
 		node := &Node{ID: c.Node, Nodes: s.open.Nodes, Random: random, Folder: c.Folder, config: c.Config}
@@ -149,7 +158,11 @@ func (s *session[M]) destroy(number uint64) {
 func (s *session[M]) step(c command) any {
 	node, machine := s.machines[c.Machine].node, s.machines[c.Machine].machine
 	node.Now = c.Now
-	machine.Step(c.Event)
+	if c.Kind == Received && (c.Altered || s.faulty[c.From]) {
+		stepUnlessUnfit(machine, c.Event)
+	} else {
+		machine.Step(c.Event)
+	}
 	result := struct {
 		Effects []effect `json:"effects,omitempty"`
 		Status
