@@ -120,6 +120,8 @@ type counter struct{ node *Node }
 func (c *counter) Step(event Event) {
     var body struct{ Count uint64 }
     if event.Kind == Started {
+        c.node.SetTimer("tick", 1e6)
+    } else if event.Kind == TimerFired {
         c.node.Send(1, "count", map[string]any{"count": 1})
     } else if event.Decode(&body); body.Count != 1 {
         panic("a wrong count")
@@ -202,7 +204,7 @@ class Go(Project):
         self.build()
         lie(-1, code=0)
         lie(-1, {"forge": {"as": "n3"}}, code=0)
-        self.assertRegex(lie(2, code=1), r"a wrong count(.|\n)*main.go:12")
+        self.assertRegex(lie(2, code=1), r"a wrong count(.|\n)*main.go:14")
         self.build('"count": 1', '"count": -1')
         self.assertIn("cannot unmarshal", self.simulate(protocol="my_ring/my_ring", code=1))
 

@@ -71,7 +71,9 @@ class Note(Signed):
     sloppy: int = 0
 class Node(ByzantineMachine):
     byzantine = Byzantine(has_leaders=False, decision="", proposal="", progress="none")
-    def start(self): self.send_to_peers(self.sign(Note("a", None if self.id == 3 else 0)))
+    def start(self): self.set_timer("tick", ms(1))
+    @on_timer
+    def tick(self): self.send_to_peers(self.sign(Note("a", None if self.id == 3 else 0)))
     @on_message
     def note(self, sender, message: Note): self.notify(Heard(sender, message.text.upper()))
 @dataclass
@@ -93,6 +95,8 @@ for line in sys.stdin:
     elif command["op"] == "corrupted":
         faulty.add(command["node"])
     elif command.get("event") == "started":
+        answer = {"effects": [{"effect": "set_timer", "timer": "tick", "at": 10**6}]}
+    elif command.get("event") == "timer_fired":
         body = {"signer": nodes[command["machine"]], "text": "a"}
         answer = {"effects": [{"effect": "send", "to": 1, "type": "note", "body": body}]}
     elif command.get("event") == "received" and command["from"] not in faulty:
@@ -176,8 +180,8 @@ class Mistakes(Project):
         self.protocol(TIMER % ("0.1", "self.start()"))
         self.assertIn("ms() or seconds()", self.warnings(code=1, nodes=1))  # the storm's cause
         self.protocol("@dataclass\nclass Config: wait: Duration = 2\n" + NODE +
-                      "config: Config\n  fuzzing = Fuzzing(latency=5)")
-        self.assertRegex(self.warnings(), "the default of 'wait' .*\n.*'latency' ")
+                      "config: Config\n  connections = Connections(reopen_within=5)")
+        self.assertRegex(self.warnings(), "the default of 'wait' .*\n.*'reopen_within' ")
         for delay, again in (("0", "pass"), ("1", "pass"), ("ms(5) / 3", "pass"),
                              ("ms(5)", "self.now == ms(5) and self.set_timer('tick', 7)")):
             self.protocol(TIMER % (delay, again))

@@ -42,9 +42,6 @@ std::vector<std::string> short_durations_in(const hosted::Description& descripti
   };
   examine_defaults(description.settings);
   for (const hosted::PayloadType& request : description.requests) examine_defaults(request.fields);
-  examine_key("timescale", description.fuzzing.timescale);
-  examine_key("latency", description.fuzzing.latency);
-  examine_key("recovers_within", description.fuzzing.recovers_within.value_or(Duration(0)));
   if (const auto& connections = description.connections) {
     examine_key("detect_within", connections->detect_within);
     examine_key("reopen_within", connections->reopen_within);
