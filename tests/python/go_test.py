@@ -214,6 +214,14 @@ class Go(Project):
         self.build(") Stats()", ") status()")
         self.assertIn("warning: the protocol declares roles", self.simulate(protocol="my_ring/my_ring"))
 
+    def test_nodes_share_no_package_variables(self):
+        self.build("type machine struct", "var steps, starts int\n\ntype machine struct")
+        self.build("\tswitch event.Kind {", "\tsteps++\n\tswitch event.Kind {")
+        self.assertRegex(self.run_first(), "checked: .*shared state")
+        self.build('"election_started", nil)', '"election_started", map[string]int{"count": starts})\n\tstarts++')
+        self.assertRegex(self.run_first(code=1), "shared state: .*'main.starts'")
+        self.assertIn("'main.starts'", self.lockstep("fuzz", "my_ring/my_ring", "--seeds", "1..5", "--no-write", code=1))
+
     def test_wrong_arguments_are_refused(self):
         for words in (["lockstep", "--go"], ["v2", "--go"], ["Ring", "--go"], ["my_ring", "--go"],
                       ["other", "--go", "--python"]):
