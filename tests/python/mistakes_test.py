@@ -179,9 +179,8 @@ class Mistakes(Project):
         self.assertEqual(self.lockstep("fuzz", "p.py", "--seeds", "1..3", "--no-write").count("ms() or seconds()"), 1)
         self.protocol(TIMER % ("0.1", "self.start()"))
         self.assertIn("ms() or seconds()", self.warnings(code=1, nodes=1))  # the storm's cause
-        self.protocol("@dataclass\nclass Config: wait: Duration = 2\n" + NODE +
-                      "config: Config\n  connections = Connections(reopen_within=5)")
-        self.assertRegex(self.warnings(), "the default of 'wait' .*\n.*'reopen_within' ")
+        self.protocol("@dataclass\nclass Config: wait: Duration = 2\n" + NODE + "config: Config")
+        self.assertIn("the default of 'wait'", self.warnings())
         for delay, again in (("0", "pass"), ("1", "pass"), ("ms(5) / 3", "pass"),
                              ("ms(5)", "self.now == ms(5) and self.set_timer('tick', 7)")):
             self.protocol(TIMER % (delay, again))

@@ -27,25 +27,17 @@ std::string short_duration_warning(std::string_view program, std::string_view su
 
 std::vector<std::string> short_durations_in(const hosted::Description& description) {
   std::vector<std::string> warnings;
-  const auto examine = [&](const std::string& subject, double nanoseconds) {
-    if (is_suspiciously_short(nanoseconds))
-      warnings.push_back(short_duration_warning(description.name, subject));
-  };
-  const auto examine_key = [&](const char* key, Duration duration) {
-    examine(fmt::format("'{}'", key), static_cast<double>(duration.ns()));
-  };
   const auto examine_defaults = [&](const std::vector<hosted::Field>& fields) {
     for (const hosted::Field& field : fields) {
-      if (field.kind != hosted::Field::Kind::duration) continue;
-      examine("the default of '" + field.name + "'", std::strtod(field.otherwise.c_str(), nullptr));
+      if (field.kind != hosted::Field::Kind::duration ||
+          !is_suspiciously_short(std::strtod(field.otherwise.c_str(), nullptr)))
+        continue;
+      warnings.push_back(
+          short_duration_warning(description.name, "the default of '" + field.name + "'"));
     }
   };
   examine_defaults(description.settings);
   for (const hosted::PayloadType& request : description.requests) examine_defaults(request.fields);
-  if (const auto& connections = description.connections) {
-    examine_key("detect_within", connections->detect_within);
-    examine_key("reopen_within", connections->reopen_within);
-  }
   return warnings;
 }
 

@@ -13,7 +13,7 @@
 
 namespace lockstep::child {
 
-// The warnings for the defaults of settings and arguments, and for the settings of connections.
+// The warnings for the defaults of settings and arguments.
 [[nodiscard]] std::vector<std::string> short_durations_in(const hosted::Description& description);
 
 // One short delay may be the rest of a longer one, so only a timer's longest delay counts.
