@@ -159,9 +159,9 @@ class Marks(Reports):
                          [("n1", "Emits decided{value=1}", True), ("n2", "Emits decided{value=3}", False)])
         self.assertRegex(self.printed, r"n2 crashed while writing .* did not restore promised=\[1 1\]")
 
-    def test_liveness_is_only_inferred(self):
-        self.assertEqual(self.example("swim_dead_never_probed"),
-                         [("n1", 'Emits rumour{node=3 incarnation=0 status="DEAD"}', True)])
+    def test_own_liveness_condition_blames_no_step(self):
+        self.assertEqual(self.example("swim_dead_never_probed"), [])
+        self.assertIn("The check does not blame a single step.", self.report.read_text())
 
     def test_own_invariant(self):
         check = "@invariant\ndef one_choice(cluster): assert len({node.choice for node in cluster} - {None}) < 2\n"
