@@ -17,7 +17,7 @@ from page import MADE, ROOT, Page, manual, tracked  # noqa: E402
 from support import Checks  # noqa: E402
 
 PATH = re.compile(r"[A-Za-z_][\w.*<>-]*(/[\w.*<>-]+)+/?")
-TAGS = ("sh", "text", "json", "jsonc", "cpp", "cmake", "sql", "python", "diff")
+TAGS = ("sh", "text", "json", "jsonc", "cpp", "cmake", "sql", "python", "go", "diff")
 
 
 def check_links(checks, page, pages):
