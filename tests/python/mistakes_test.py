@@ -168,6 +168,10 @@ class Mistakes(Project):
             """)
         self.assertEqual(self.warnings(), "")
 
+    def test_a_spare_declaration_gets_a_warning(self):
+        self.protocol("LOSSY = Fuzzing()\n" + NODE + "pass")
+        self.assertIn("the Fuzzing of 'LOSSY' would be ignored", self.warnings())
+
     def test_a_missing_decorator_gets_a_warning(self):
         self.protocol(NODE + "def ping(self, request: Ping): pass\ndef safe(cluster): return False")
         self.assertRegex(self.warnings(), "Node.ping is never called.*@on_request.*\n.*'safe'.*@invariant")

@@ -108,15 +108,16 @@ class Review:
             right = _attribute_for(value if owner in self.classes and isinstance(value, type) else type(value))
             if right in ("", "checks") or name not in self.assigned:
                 continue
+            error = self.ignored(f"'{name}'", (value if isinstance(value, type) else type(value)).__name__, right)
+            is_near = _resembles(name, right) or len(name) > 3 and right.startswith(name.lower())
+            is_unused_member = isinstance(owner, type) and name not in self.read
             if self.has_declaration(right):
-                # Only a misspelt attempt to override the declaration is a mistake.
-                is_ignored = (owner in self.classes and right not in vars(owner) and name not in self.read
-                              and _resembles(name, right))
-            else:
-                is_ignored = name not in self.read or _resembles(name, right)
-            if is_ignored:
-                kind = value if isinstance(value, type) else type(value)
-                raise self.ignored(f"'{name}'", kind.__name__, right)
+                if is_near and is_unused_member and right not in vars(owner):  # an attempt to override it
+                    raise error
+            elif is_near or is_unused_member:
+                raise error
+            else:  # it may be a spare one
+                self.warnings.append(str(error))
 
     def require_assigned_declarations(self) -> None:
         """Finds `fuzzing: Fuzzing(...)`, a call whose result is dropped, and an assignment to an instance."""
