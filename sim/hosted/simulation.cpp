@@ -110,6 +110,7 @@ class SessionWatch : public sim::PlainWatch {
   void client_stepped(Instant now, NodeId client, const ClientEffects& effects) {
     for (const auto& effect : effects) {
       if (std::holds_alternative<Send<ClientMessage>>(effect)) latest_client_request_ = now;
+      if (std::holds_alternative<Answer<ClientAlphabet::Reply>>(effect)) storm_.operation_ended();
     }
     // A protocol's own client can loop without ever involving a node.
     notify(now, client, [&] {

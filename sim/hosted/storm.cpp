@@ -12,18 +12,23 @@ StormDetector::StormDetector(std::uint32_t nodes, std::uint64_t open_operations)
                        8 * open_operations * nodes})),
       timers_(nodes) {}
 
-std::uint64_t StormDetector::Window::add(Instant now, Duration length) {
-  if (now - start >= length) *this = {now, 0};
-  return ++count;
+std::uint64_t StormDetector::Window::add(Instant now, Duration length, std::uint64_t operations,
+                                         std::uint64_t allowance) {
+  if (now - start >= length) *this = {now, 0, operations};
+  ++count;
+  return count - std::min(count, (operations - earlier_operations) * allowance);
 }
 
 std::string StormDetector::stepped(Instant now, NodeId node, bool timer_fired) {
   constexpr std::uint64_t max_timers = 50'000;
-  if (timer_fired && timers_[node.value() - 1].add(now, seconds(1)) > max_timers) {
+  constexpr std::uint64_t timers_per_operation = 4;
+  const std::uint64_t steps_per_operation = 100 + 8 * timers_.size() * timers_.size();
+  if (timer_fired && timers_[node.value() - 1].add(now, seconds(1), operations_,
+                                                   timers_per_operation) > max_timers) {
     return fmt::format("fired more than {} timers within a simulated second; use longer delays",
                        max_timers);
   }
-  if (steps_.add(now, milliseconds(1)) <= limit_) return {};
+  if (steps_.add(now, milliseconds(1), operations_, steps_per_operation) <= limit_) return {};
   return fmt::format(
       "and its peers took more than {} steps within a simulated millisecond; look for a message "
       "that is forwarded forever",

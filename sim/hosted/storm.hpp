@@ -22,18 +22,24 @@ class StormDetector {
   // Both return an error message, or an empty string.
   [[nodiscard]] std::string stepped(Instant now, NodeId node, bool timer_fired);
   [[nodiscard]] std::string scheduled(std::uint64_t pending);
+  // A fast workload is no storm, so each operation that ends allows some more steps and timers.
+  void operation_ended() { ++operations_; }
 
  private:
   struct Window {
     Instant start;
     std::uint64_t count = 0;
-    std::uint64_t add(Instant now, Duration length);
+    std::uint64_t earlier_operations = 0;
+    // Returns the count, without `allowance` for each operation that has ended in the window.
+    std::uint64_t add(Instant now, Duration length, std::uint64_t operations,
+                      std::uint64_t allowance);
   };
 
   std::uint64_t limit_;
   Window steps_;
   std::vector<Window> timers_;             // by node
   std::optional<std::uint64_t> scripted_;  // the events that the scenario itself has scheduled
+  std::uint64_t operations_ = 0;
 };
 
 }  // namespace lockstep::hosted
