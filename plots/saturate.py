@@ -20,7 +20,7 @@ from typing import Any
 
 import pandas as pd
 
-from . import intervals, output, plot, tables, units
+from . import bottleneck, intervals, output, plot, tables, units
 from .errors import BadSpec, CannotWrite, UserError, why
 from .installation import COMMAND
 from .kinds.common import MOST_PANELS
@@ -69,6 +69,7 @@ def parser() -> plot.Parser:
                       help="runs for each load (default: the sweep's repeat, or 5)")
     made.add_argument("--latency", choices=tuple(LATENCIES), default="p50", help="latency to plot (default: p50)")
     made.add_argument("--fabric", choices=("simgrid", "loop"), default="loop", help="network backend (default: loop)")
+    made.add_argument("--strict", action="store_true", help="exit 2 if a declared check was never judged")
     made.add_argument("--jobs", type=positive, default=2, metavar="N", help="worker processes (default: 2)")
     made.add_argument("--program", metavar="FILE", help="simulator to run, such as that of your own C++ project")
     made.add_argument("--out", metavar="FOLDER",
@@ -173,15 +174,18 @@ class Experiment:
             raise BadSpec(f"{self.file}: cannot derive a default from the value {value!r}; set {remedy}")
         return float(number)
 
-    def run_sweep(self, curve: Curve, loads: list[float], repeat: int, out: pathlib.Path, jobs: int) -> Sweep:
+    def run_sweep(self, curve: Curve, loads: list[float], repeat: int, out: pathlib.Path, jobs: int,
+                  doubled: tuple[str, ...] = ()) -> Sweep:
         values = [f"{load:.3f}".rstrip("0").rstrip(".") + " /s" if self.key == "rate" else int(load) for load in loads]
+        changes = self.changes + ([f"doubled={json.dumps(doubled)}"] if doubled else [])
         found = program.sweep(self.file, curve.axes | {self.axis: values}, repeat=repeat, out=out, jobs=jobs,
-                              fabric=self.options.fabric, overrides=self.changes)
+                              fabric=self.options.fabric, overrides=changes, strict=self.options.strict,
+                              quiet=True)
         if THROUGHPUT not in found.runs:
             raise BadSpec(f"{self.file}: {curve.name}: has no measured window; add warm_up to the case's workload")
         return found
 
-    def bottleneck(self, sweep: Sweep, run: int) -> dict[str, Any]:
+    def utilisation(self, sweep: Sweep, run: int) -> dict[str, Any]:
         return dict(json.loads(program.call("replay", sweep, {}, "--json", run=run))["bottleneck"])
 
     def search(self, curve: Curve, scratch: pathlib.Path) -> tuple[list[float], End]:
@@ -199,7 +203,7 @@ class Experiment:
                          run["operations_ok"] + run["operations_failed"] + run["operations_unknown"])
 
         def is_unlimited(load: float) -> bool:
-            return bool(self.bottleneck(probed[load], 0)["state"] == "unlimited")
+            return bool(self.utilisation(probed[load], 0)["state"] == "unlimited")
 
         try:
             return Search(self.key == "rate", self.first, self.options.last, probe, is_unlimited).run()
@@ -219,22 +223,40 @@ class Experiment:
     def title(self, curve: Curve) -> str:
         return curve.name or str(self.scenario["protocol"])
 
-    def peak(self, curve: Curve, sweep: Sweep, end: End) -> Peak:
+    def find_bottleneck(self, curve: Curve, load: float, end: End, scratch: pathlib.Path) -> str:
+        def run(doubled: tuple[str, ...]) -> Sweep:
+            return self.run_sweep(curve, [load], 1, pathlib.Path(tempfile.mkdtemp(dir=scratch)), 1, doubled)
+
+        def throughput(sweep: Sweep) -> float:
+            return float(sweep.runs[THROUGHPUT].fillna(0).iloc[0])
+
+        plain = run(())
+        found = self.utilisation(plain, 0)
+        if end is End.SATURATED and found["state"] != "saturated":
+            return "the protocol, as no resource is saturated" + (
+                f"; the busiest is {found['kind']} {found['name']} ({100 * found['utilisation']:.0f} %)"
+                if found["state"] == "unsaturated" else "")
+        # A resource cannot be doubled twice, and the simulator of an older project cannot double any.
+        if not found.get("saturated") or not throughput(plain) or '"doubled"' in json.dumps(self.scenario):
+            return str(found["text"])
+        return bottleneck.explain(found["saturated"], lambda doubled: throughput(run(doubled)) / throughput(plain))
+
+    def peak(self, curve: Curve, sweep: Sweep, end: End, scratch: pathlib.Path) -> Peak:
         runs = sweep.runs.fillna({THROUGHPUT: 0})
         means = runs.groupby("point")[THROUGHPUT].mean()
-        # The last rate of an open loop is not sustained. It shows the bottleneck, but it is no steady state.
+        # The last rate of an open loop is not sustained, so it is no steady state.
         overloaded = self.key == "rate" and end is End.SATURATED
         best = runs[runs["point"] == (means.iloc[:-1] if overloaded else means).idxmax()]
         problems = [PROBLEMS[end]] if end in PROBLEMS else []
+        if sweep.manifest.get("reason", "").startswith("strict mode"):
+            problems.append(sweep.manifest["reason"])
         if undecided := int((runs["verdict"] != "pass").sum()):
             problems.append(f"{undecided} runs were undecided; see the column 'broke' of "
                             f"{output.shown(sweep.path / 'runs.csv')}")
-        bottleneck = self.bottleneck(sweep, int(runs["run"].iloc[-1] if overloaded else best["run"].iloc[0]))
-        text = bottleneck["text"]
-        if end is End.SATURATED and bottleneck["state"] != "saturated":
-            text = "the protocol, as no resource is saturated" + (
-                f"; the busiest is {bottleneck['kind']} {bottleneck['name']} ({100 * bottleneck['utilisation']:.0f} %)"
-                if bottleneck["state"] == "unsaturated" else "")
+        # A faster resource shows its effect only if there is load to fill it.
+        point = means.index[-1] if overloaded else means.index[means >= 0.9 * means.max()][-1]
+        load = units.number(str(runs[runs["point"] == point][self.axis].iloc[0]))
+        text = self.find_bottleneck(curve, 1.5 * load if overloaded else load, end, scratch)
         low, high = intervals.of_mean(best[THROUGHPUT].to_numpy(dtype=float))
         return Peak(self.title(curve), units.number(str(best[self.axis].iloc[0])), best[THROUGHPUT].mean(), low, high,
                     best[self.latency].mean(), text, "; ".join(problems))
@@ -262,6 +284,12 @@ def describe(peak: Peak, experiment: Experiment, end: End) -> str:
     return "\n".join(lines + ([f"  {peak.problem}"] if peak.problem else []))
 
 
+def describe_checks(sweep: Sweep) -> list[str]:
+    judged = ", ".join(check.name for check in sweep.checks if check.judged)
+    return [*([f"checked: {judged}"] if judged else []), *sweep.manifest.get("check_warnings", []),
+            *(f"warning: {line}" for line in sweep.manifest.get("warnings", []))]
+
+
 def make_folder(options: argparse.Namespace) -> pathlib.Path:
     stamp = f"{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}-{os.getpid()}"
     folder = pathlib.Path(options.out or pathlib.Path("results/saturation", pathlib.Path(options.file).stem, stamp))
@@ -283,13 +311,14 @@ def saturate(experiment: Experiment, folder: pathlib.Path) -> int:
         with concurrent.futures.ThreadPoolExecutor(experiment.options.jobs) as pool:
             searches = list(pool.map(experiment.search, experiment.curves, scratch))
         for curve, (loads, end), temporary, kept in zip(experiment.curves, searches, scratch, folders):
-            peaks.append(experiment.peak(curve, experiment.measure(curve, loads, temporary / "all", kept), end))
-            print(describe(peaks[-1], experiment, end), flush=True)
+            sweep = experiment.measure(curve, loads, temporary / "all", kept)
+            peaks.append(experiment.peak(curve, sweep, end, temporary))
+            print(describe(peaks[-1], experiment, end), *describe_checks(sweep), sep="\n  ", flush=True)
     output.write_csv(pd.DataFrame(map(dataclasses.asdict, peaks)), folder / "peaks.csv")
     spec = folder / "figure.json"
     spec.write_text(json.dumps(experiment.plot_spec(folders), indent=2, ensure_ascii=False) + "\n", encoding="utf-8")
     if any(peak.throughput_per_s > 0 for peak in peaks):
-        plot.main([os.path.abspath(spec), f"--out={folder}", "--format", ",".join(experiment.options.format)])
+        plot.main([f"--out={folder}", "--format", ",".join(experiment.options.format), "--", str(spec)])
     return UNDECIDED if any(peak.problem for peak in peaks) else 0
 
 
