@@ -66,6 +66,36 @@ def at_most_two(cluster):
 def all_arrived(cluster):
     return not any(node.waiting for node in cluster)
 """
+JOURNAL = """
+@dataclass
+class Config:
+    record: str = ""
+
+@dataclass
+class Data:
+    text: str = ""
+    data: bytes = b""
+
+@dataclass
+class Fixed:
+    wire_size = 10_000
+
+class Node(Machine):
+    service = KeyValueStore(Get, Put)
+    config: Config
+
+    def start(self):
+        self.store = {}
+
+    @on_request
+    def serve(self, request: Get | Put):
+        self.persist(eval(self.config.record))
+        self.reply_when_durable(self.request_id, request.apply(self.store))
+
+    @on_record
+    def restore(self, record: Data | Fixed):
+        pass
+"""
 PING = {"ping": {"who": "n1"}}
 
 
@@ -92,6 +122,16 @@ class Sizes(Project):
                 figures = self.figures(f"Sized({size})", network={"bandwidth": "8 Mbps", "latency": "1 ms"},
                                        duration=f"{1000 + size - early} us")
                 self.assertEqual(figures["messages_delivered"], 2 - early)
+
+    def writes_per_second(self, record, *flags):
+        self.protocol(JOURNAL)
+        self.scenario(nodes=1, config={"record": record}, disk={"bandwidth": "8 Mbps"}, workload={"clients": 2})
+        return json.loads(self.lockstep("run", "s.json", "--json", *flags))["figures"]["operations_ok"]
+
+    def test_a_disk_of_1_mb_per_second_writes_100_records_of_10_kb(self):
+        for record in ("Data('x' * 10_000)", "Data(data=bytes(10_000))", "Fixed()"):
+            self.assertIn(self.writes_per_second(record, "--fabric", "loop"), (98, 99, 100), record)
+        self.assertIn(self.writes_per_second("Fixed()", "--on", "processes"), range(1, 101))
 
     def test_a_size_that_would_be_ignored_is_refused(self):
         for size in ("= property(len)", "= 1e3", ": int = field(init=False, default=3)"):
