@@ -46,9 +46,20 @@ void end_hosted_workload(Sketch& sketch, const Scenario& parsed, Duration bound)
   }
 }
 
+// Nothing can happen if all nodes begin down and no fault starts one.
+void start_some_node(Sketch& sketch) {
+  Json& scenario = sketch.scenario;
+  if (!scenario.contains("down") || scenario["down"].size() < sketch.stage.nodes) return;
+  for (const Json& fault : scenario.value("faults", Json::array())) {
+    if (fault.contains("restart") && fault.contains("at")) return;
+  }
+  scenario.erase("down");
+}
+
 }  // namespace
 
 void add_expectations(Sketch& sketch, const Attacks& attacks) {
+  start_some_node(sketch);
   Json& scenario = sketch.scenario;
   const Duration beat = sketch.stage.beat;
   // Long enough for every end of a fault, so that what is owed does not depend on it.

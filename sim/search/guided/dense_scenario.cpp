@@ -94,7 +94,6 @@ class DenseScenario {
                      [](const Json& a, const Json& b) { return start_of(a) < start_of(b); });
     faults().push_back({{"at", to_text(sketch_.calm)}, {"heal", "all"}});
     hosted::end_administration(sketch_);
-    start_some_node();
     stage_.beat = fuzzing_.timescale;
     sketch_.owes = sketch_.owes && budget == Budget::majority && can_check_liveness();
     add_expectations(sketch_, attacks_);
@@ -111,16 +110,6 @@ class DenseScenario {
     return scenario_.contains(Json::json_pointer("/calm/progress_within"));
   }
   Json::array_t& faults() { return scenario_["faults"].get_ref<Json::array_t&>(); }
-
-  // A continuation can lose the restart with which its parent started the nodes.
-  void start_some_node() {
-    const auto restarts = [](const Json& fault) {
-      return fault.contains("restart") && fault.contains("at");
-    };
-    if (scenario_.value("down", Json::array()).size() == stage_.nodes &&
-        std::ranges::none_of(faults(), restarts))
-      scenario_.erase("down");
-  }
 
   FaultWriter writer() { return {sketch_, protocol_, strategies_}; }
 
