@@ -14,7 +14,11 @@ namespace lockstep::sim {
 
 std::string not_checked_text(const std::vector<std::string>& names, const std::string& reason,
                              const std::string& remedy) {
-  return fmt::format("{}, so {} {} not checked; {}", reason, fmt::join(names, ", "),
+  std::vector<std::string> shown = names;
+  for (std::string& name : shown) {
+    if (name.find(' ') != std::string::npos) name = "'" + name + "'";
+  }
+  return fmt::format("{}, so {} {} not checked; {}", reason, fmt::join(shown, ", "),
                      names.size() == 1 ? "was" : "were", remedy);
 }
 

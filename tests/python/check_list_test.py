@@ -24,20 +24,24 @@ class Chosen:
 
 class Node(ByzantineMachine):
     config: Settings
-    service = KeyValueStore(Get, Put)
+    service = KeyValueStore(Get, Put, deduplicates=True)
     checks = [ConsensusCheck(Chosen, liveness=True)]
     byzantine = Byzantine(decision="decided", proposal="", progress="once")
     fuzzing = Fuzzing(faults=["delay"], min_nodes=1, max_nodes=1, recovers_within=seconds(1))
 
     def start(self) -> None:
         self.store: dict[str, str] = {}
+        self.replies: dict = {}
         if not self.config.idle:
             self.notify(Decided(1))
             self.notify(Chosen(1))
 
     @on_request
     def serve(self, operation: Get | Put) -> None:
-        self.reply(self.request_id, operation.apply(self.store))
+        identity = operation.client, operation.serial
+        if identity not in self.replies:
+            self.replies[identity] = operation.apply(self.store)
+        self.reply(self.request_id, self.replies[identity])
 
     @on_message
     def ping(self, sender: NodeId, message: Ping) -> None:
@@ -74,7 +78,7 @@ class Consumers(Project):
         lines = [line.strip() for line in text.splitlines()]
         self.assertTrue(any(line.startswith("checked") and "safe" in line for line in lines), text)
         for name in names:
-            self.assertRegex(text, rf"warning: .+, so (.+, )?{name}(, .+)? (was|were) not checked; \w")
+            self.assertRegex(text, rf"warning: .+, so (.+, )?'?{name}'?(, .+)? (was|were) not checked; \w")
 
     def assert_listed(self, checks, names=UNJUDGED):
         self.assertLessEqual(names, unjudged(checks))
