@@ -10,6 +10,7 @@
 #include "sim/hosted/administration/generator.hpp"
 #include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/worker_pool.hpp"
+#include "sim/program/fuzz/shared_state_sample.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/search/fuzz/uneven_links.hpp"
@@ -45,8 +46,9 @@ Json answer_of(const Scenario& scenario, const Outcome& outcome) {
   return answer;
 }
 
+// The task is "+" or "-" for RunOptions::tests_shared_state, and then the recipe.
 std::string perform(const CampaignPlan& plan, const std::string& task) {
-  const guided::Recipe recipe = guided::decode_recipe(Json::parse(task));
+  const guided::Recipe recipe = guided::decode_recipe(Json::parse(task.substr(1)));
   const std::uint64_t seed = recipe.seed;
   if (plan.dies == seed) std::abort();
   if (plan.hangs == seed) {
@@ -59,8 +61,7 @@ std::string perform(const CampaignPlan& plan, const std::string& task) {
   RunOptions options;
   options.keep_history = false;
   options.search_steps = campaign_search_steps;
-  // The test can cost as much as three runs.
-  options.tests_shared_state = seed - plan.first < 4 || seed % 64 == 1;
+  options.tests_shared_state = task.starts_with('+');
   std::optional<guided::Observer> observer;
   if (recipe.method != guided::Recipe::Method::broad) observer.emplace(scenario);
   hosted::SeenEvents events;
@@ -121,7 +122,7 @@ class Campaign {
   CampaignResult run() {
     for (;;) {
       while (pool_.open() < pool_.wanted() && (!guide_ || guide_->ready()) && more())
-        give({next_recipe(), std::nullopt});
+        give(first_run(next_recipe()));
       if (pool_.open() == 0) break;
       if (const auto answer = pool_.take(std::chrono::milliseconds(200)))
         guide_ ? take_in_order(*answer) : take(*answer);
@@ -139,7 +140,19 @@ class Campaign {
   struct Run {
     guided::Recipe recipe;
     std::optional<std::uint64_t> digest;  // of its first time, when this is its second
+    bool tests_shared_state;
   };
+
+  Run first_run(const guided::Recipe& recipe) {
+    const auto text = [&]() -> std::string {
+      try {
+        return scenario_of(plan_, recipe).dump();
+      } catch (const ScenarioError&) {  // the run will report the same error
+        return {};
+      }
+    };
+    return {recipe, std::nullopt, shared_state_.includes(recipe.seed, text)};
+  }
 
   // A campaign chooses the deadlines itself, so its remedy differs from that of a run.
   void list_liveness() {
@@ -171,7 +184,7 @@ class Campaign {
   }
   void give(const Run& run) {
     runs_.emplace(++numbers_, run);
-    pool_.give(numbers_, guided::encode(run.recipe).dump());
+    pool_.give(numbers_, (run.tests_shared_state ? "+" : "-") + guided::encode(run.recipe).dump());
   }
   // The same seeds whatever else is run.
   [[nodiscard]] bool is_run_twice(std::uint64_t seed) const {
@@ -218,7 +231,7 @@ class Campaign {
     }
     if (end.finding()) report(run.recipe, end);
     if (answered && is_run_twice(run.recipe.seed))
-      give({run.recipe, told.at("digest").get<std::uint64_t>()});
+      give({run.recipe, told.at("digest").get<std::uint64_t>(), run.tests_shared_state});
   }
 
   void take_second(const Run& run, bool answered, const Json& told) {
@@ -261,6 +274,7 @@ class Campaign {
   std::uint64_t numbers_ = 0;
   bool ended_ = false;
   std::map<std::uint64_t, Run> runs_;  // by number, those that are open
+  SharedStateSample shared_state_{protocol_named(plan_.protocol).format};
   std::optional<guided::Guide> guide_;
   std::map<std::uint64_t, WorkerAnswer> early_;  // by seed, waiting for those of lower seeds
 };
