@@ -15,6 +15,10 @@ inline namespace built_in {
 LOCKSTEP_ENUM(CommitRule, three_chain, two_chain, three_chain_with_gaps, two_chain_with_gaps,
               two_phase);
 
+// How the round timeout follows a slow network: up to about nine times its first value, or by
+// doubling after each round that times out, as in the paper.
+LOCKSTEP_ENUM(TimeoutGrowth, bounded, doubling);
+
 // The first three limits apply to submitted commands, and not to the requests of clients.
 inline constexpr std::size_t max_command_bytes = 1024;
 inline constexpr std::size_t max_block_commands = 32;
@@ -33,8 +37,10 @@ struct Config {
   std::uint32_t checkpoint_interval = 64;     // in blocks; the same on every replica
   std::uint32_t request_bytes = 0;            // the simulated size of a request; 0: its real size
   std::uint32_t reply_bytes = 0;              // the same for a reply
+  TimeoutGrowth timeout_growth = TimeoutGrowth::bounded;
   LOCKSTEP_FIELDS(Config, commit_rule, round_timeout, block_interval, retained_blocks, quorum,
-                  batch_size, digests_only, checkpoint_interval, request_bytes, reply_bytes);
+                  batch_size, digests_only, checkpoint_interval, request_bytes, reply_bytes,
+                  timeout_growth);
 };
 
 // The `wire_size` of a message for one of the last two settings.

@@ -33,10 +33,12 @@ void Replica::advance(Out& out) {
   round_ = std::max(safety_.high_qc.block.round, round_of(safety_.high_tc)) + 1;
   commit_blocks(out);
   if (round_ == previous) return;
-  if (serves_) {
+  const bool doubles = config_.timeout_growth == TimeoutGrowth::doubling;
+  if (serves_ || doubles) {
     const Duration took = now_ - std::exchange(round_began_, now_);
-    if (const Block* const voted = vote_ ? blocks_.find(vote_->block) : nullptr)
+    if (const Block* const voted = serves_ && vote_ ? blocks_.find(vote_->block) : nullptr)
       batch_limit_.observe(bytes_of(*voted), took);
+    if (doubles) adapt_timeout(took);
   }
   ++rounds_without_commit_;
   timed_out_ = false;
@@ -47,8 +49,20 @@ void Replica::advance(Out& out) {
   propose(out);
 }
 
-// Grows by a fifth with each round beyond those that a commit needs, to about nine times the base.
+// Doubles the timeout if the round that has just ended timed out. Unlike in the paper, a fast round
+// with a commit halves it again, so that an outage does not slow down all later changes of leader.
+void Replica::adapt_timeout(Duration took) {
+  constexpr Duration year = seconds(365 * 24 * 3600);  // keeps deadlines from overflowing
+  if (timed_out_ || !safety_.high_tc.empty())
+    doubled_timeout_ = std::min(doubled_timeout_ * 2, year);
+  else if (rounds_without_commit_ == 0 && took < doubled_timeout_ / 8)
+    doubled_timeout_ = std::max(doubled_timeout_ / 2, config_.round_timeout);
+}
+
+// A bounded timeout grows by a fifth with each round beyond those that a commit needs, to about
+// nine times the base.
 Duration Replica::round_duration() const {
+  if (config_.timeout_growth == TimeoutGrowth::doubling) return doubled_timeout_;
   constexpr std::uint32_t first_longer = 5, last_longer = 16;
   Duration duration = config_.round_timeout;
   for (std::uint32_t n = first_longer; n <= std::min(rounds_without_commit_, last_longer); ++n)

@@ -79,6 +79,7 @@ class Replica {
   void advance(Out& out);
   void time_out(Out& out);
   void receive(NodeId from, const Timeout& timeout, Out& out);
+  void adapt_timeout(Duration took);
   [[nodiscard]] Duration round_duration() const;
 
   // Committing and fetching blocks (commit.cpp).
@@ -151,6 +152,8 @@ class Replica {
   std::vector<Held> held_;                   // of this round, oldest first
   RecordSeq written_, snapshot_, released_;  // released_ <= snapshot_ <= written_
   std::size_t records_since_snapshot_ = 0;
+
+  Duration doubled_timeout_ = config_.round_timeout;  // only for TimeoutGrowth::doubling
 };
 
 }  // namespace built_in

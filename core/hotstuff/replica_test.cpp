@@ -54,6 +54,8 @@ struct Harness {
       if (const auto* write = std::get_if<Persist<Record>>(&effect))
         disk.push_back(write->records.at(0));
       if (const auto* send = std::get_if<Send<Message>>(&effect)) outbox.push_back(send->message);
+      const auto* timer = std::get_if<SetTimer<Timer>>(&effect);
+      if (timer != nullptr && timer->timer == Timer::round) round_timeout = timer->at - Instant();
     }
   }
   void sync() { step(Persisted{RecordSeq(disk.size())}); }
@@ -72,6 +74,7 @@ struct Harness {
   }
 
   Replica replica;
+  Duration round_timeout;
   std::vector<Record> disk;
   std::vector<Message> outbox;
 };
@@ -160,6 +163,25 @@ TEST_CASE("a replica does not vote after its timeout") {
   Harness node;
   node.step(TimerFired<Timer>{Timer::round, TimerEpoch(1)});
   CHECK_FALSE(node.votes_for(proposal_in(1)));
+}
+
+TEST_CASE("the round timeout is bounded, or doubles without overflowing") {
+  const auto after_failed_rounds = [](Round count, TimeoutGrowth growth) {
+    Harness node({.timeout_growth = growth});
+    for (Round round = 2; round <= count + 1; ++round) node.deliver(proposal_in(round));
+    return node.round_timeout;
+  };
+  CHECK(after_failed_rounds(100, TimeoutGrowth::bounded) < milliseconds(900));
+  CHECK(after_failed_rounds(0, TimeoutGrowth::doubling) == milliseconds(100));
+  CHECK(after_failed_rounds(10, TimeoutGrowth::doubling) == milliseconds(102'400));
+  CHECK(after_failed_rounds(100, TimeoutGrowth::doubling) == seconds(365 * 24 * 3600));
+}
+
+TEST_CASE("a doubled timeout shrinks only in rounds that commit") {
+  const Config config{.timeout_growth = TimeoutGrowth::doubling};
+  CHECK(after_chain({2, 4, 6, 7, 8}, config).round_timeout == milliseconds(800));
+  CHECK(after_chain({2, 4, 6, 7, 8, 9}, config).round_timeout == milliseconds(400));
+  CHECK(after_chain({2, 4, 6, 7, 8, 9, 10, 11, 12}, config).round_timeout == milliseconds(100));
 }
 
 TEST_CASE("the votes within timeouts form a QC") {

@@ -131,6 +131,34 @@ class RequestsPerBatch {
   std::uint64_t requests_ = 0, batches_ = 0;
 };
 
+class LateRounds {
+ public:
+  void observe(const Replicas& cluster) {
+    for_each_commit(cluster, [&](const Decided&) { count_ = 0; });
+    const auto* in = std::get_if<Received<Message>>(&cluster.event);
+    if (in == nullptr || cluster.faulty.contains(cluster.node)) return;
+    const Replica& replica = *cluster.running.at(cluster.node);
+    Round& voted = voted_[cluster.node];
+    if (replica.vote()) voted = replica.vote()->block.round;
+    if (cluster.faulty.contains(in->from) || !is_proposal(in->message)) return;
+    const Round round = message_round(in->message);
+    if (round <= std::max(voted, latest_) || round > replica.safety().last_voted) return;
+    latest_ = round;
+    ++count_;
+  }
+  [[nodiscard]] double value(const Replicas&) const { return static_cast<double>(count_); }
+
+ private:
+  static bool is_proposal(const Message& message) {
+    return std::holds_alternative<Proposal>(message) ||
+           std::holds_alternative<CompactProposal>(message);
+  }
+
+  std::map<NodeId, Round> voted_;
+  Round latest_ = 0;
+  std::uint64_t count_ = 0;
+};
+
 }  // namespace
 
 void add_metrics(Protocol<Replica>& protocol) {
@@ -148,6 +176,9 @@ void add_metrics(Protocol<Replica>& protocol) {
   protocol.running_metric("requests_per_batch",
                           "mean number of clients' requests in a proposed block that has any",
                           RequestsPerBatch());
+  protocol.running_metric("late_rounds",
+                          "rounds since the last commit whose proposal arrived after a timeout",
+                          LateRounds());
 }
 
 }  // namespace built_in

@@ -1,5 +1,7 @@
 // Chained HotStuff in the simulator.
 #include "sim/world/protocol.hpp"
+#include "sim/hosted/simulation.hpp"
+#include "sim/world/evidence.hpp"
 
 #include <algorithm>
 
@@ -108,6 +110,41 @@ void expect_no_timeout(sim::Sketch& sketch) {
   sketch.scenario["expect"] = {{"messages", {{"timeout", 0}}}};
 }
 
+// Nothing is committed while proposals take longer than the round timeout. The general advice for
+// a run without decisions would send the user looking for missing notices.
+void explain_stall(sim::Outcome& outcome) {
+  constexpr double rounds_to_grow = 16;  // until a bounded timeout is at its longest
+  const double late = outcome.find_figure("late_rounds").value_or(0);
+  if (late < (outcome.find_figure("commits") == 0 ? 2 : rounds_to_grow)) return;
+  const std::string cause = "each proposal arrived after its round had timed out";
+  const std::string remedy =
+      "raise config.round_timeout, or set config.timeout_growth to \"doubling\" and allow the time "
+      "for several rounds";
+  for (const auto checks = outcome.checks.entries(); const auto& [name, entry] : checks) {
+    if (entry.reason == sim::no_decision_reason) outcome.checks.skipped(name, cause, remedy);
+  }
+  bool is_explained = false;
+  for (std::string& line : outcome.reasons) {
+    const std::size_t start = line.find(sim::no_decision_reason);
+    const std::size_t end = line.find(sim::no_decision_remedy);
+    if (start == std::string::npos || end == std::string::npos) continue;
+    line.replace(end, std::string_view(sim::no_decision_remedy).size(), remedy);
+    line.replace(start, std::string_view(sim::no_decision_reason).size(), cause);
+    is_explained = true;
+  }
+  if (is_explained) return;
+  outcome.reasons.push_back(concat("warning: nothing was committed in the last ",
+                                   static_cast<std::uint64_t>(late), " rounds, because ", cause,
+                                   "; ", remedy));
+}
+
+sim::Outcome run_replicas(const sim::Scenario& scenario, sim::Fabric& fabric,
+                          const sim::RunOptions& options) {
+  sim::Outcome outcome = hosted::simulate(scenario, fabric, options);
+  explain_stall(outcome);
+  return outcome;
+}
+
 }  // namespace
 }  // namespace built_in
 }  // namespace lockstep::hotstuff
@@ -117,6 +154,7 @@ inline namespace built_in {
 
 Protocol hotstuff_protocol() {
   Protocol protocol = author::protocol_of(hotstuff::define_protocol().definition());
+  protocol.run = hotstuff::run_replicas;
   protocol.attacks->timely_links = {.longest_delay = milliseconds(20),
                                     .observed_for = seconds(2),
                                     .adjust = hotstuff::expect_no_timeout};
