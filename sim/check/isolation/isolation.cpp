@@ -24,7 +24,7 @@ class IsolationCheck {
         model_(model),
         findings_(findings),
         reporter_{history, findings, options.origin},
-        versions_(find_versions(history, options.lists, model.level, reporter_)) {}
+        versions_(find_versions(history, options, model, reporter_)) {}
 
   // Each stage relies on the stages before it, so the check ends at the first that finds something.
   void run() {
@@ -289,6 +289,7 @@ void check_isolation(const History& history, bool lists, const std::string& mode
   for (const Violation& violation : found.violations)
     findings.report(violation.rule, violation.at, violation.text);
   findings.notes.insert(findings.notes.end(), found.notes.begin(), found.notes.end());
+  if (findings.warnings.empty()) findings.warnings = found.warnings;
 }
 
 }  // namespace lockstep::sim::maelstrom

@@ -21,6 +21,7 @@ struct IsolationOptions {
   std::string model;                 // one of model_names()
   std::uint64_t steps = 50'000'000;  // the limit of the search; the same on every machine
   std::function<std::string(const Rpc&)> origin = &Rpc::origin;
+  bool zero_is_absent = true;  // a read of 0 finds an empty register, unless 0 is written to it
 };
 
 // Without violations and notes, the history is proven to satisfy the model. A note says which part

@@ -62,7 +62,9 @@ class IsolationDefinition {
     for (const Read& read : reads_) {
       for (const std::size_t value : read.contents) {
         const auto writer = writers_.find({read.key, value});
-        if (writer == writers_.end() || txns_[writer->second].invoked > txns_[read.txn].returned)
+        if (writer == writers_.end()) return false;
+        if (recency_ == Recency::real_time &&
+            txns_[writer->second].invoked > txns_[read.txn].returned)
           return false;
       }
     }

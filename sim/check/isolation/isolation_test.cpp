@@ -75,6 +75,21 @@ TEST_CASE("maelstrom: a stale read of a register violates only the models that i
   }
 }
 
+TEST_CASE("maelstrom: a read of a later write violates only the models that include its order") {
+  for (const std::uint32_t writer : {0U, 1U}) {
+    const History history{
+        committed_txn(Body::parse(R"([["r",0,7]])"), 0, Instant(0), Instant(1)),
+        committed_txn(Body::parse(R"([["w",0,7]])"), writer, Instant(2), Instant(3))};
+    for (const char* model : {"read-committed", "snapshot-isolation", "serializable"}) {
+      const Findings findings = check_isolation(history, {false, model});
+      CHECK(findings.violations.empty());
+      CHECK(findings.warnings.size() == 1);
+    }
+    CHECK(violated_rule(history, false, "strong-session-serializable").empty() == (writer == 1));
+    CHECK(violated_rule(history, false, "strong-read-committed") == "unwritten value");
+  }
+}
+
 TEST_CASE("maelstrom: one visible write shows that a transaction committed") {
   for (const std::string first_list : {"[]", "[1]"}) {
     History history{

@@ -15,9 +15,14 @@ std::string operations_text(const Rpc& rpc) {
 
 class VersionFinder {
  public:
-  VersionFinder(const History& history, bool lists, IsolationLevel level,
-                const TxnReporter& reporter)
-      : history_(history), lists_(lists), level_(level), reporter_(reporter) {}
+  VersionFinder(const History& history, const IsolationOptions& options,
+                const IsolationModel& model, const TxnReporter& reporter)
+      : history_(history),
+        lists_(options.lists),
+        zero_is_absent_(options.zero_is_absent),
+        level_(model.level),
+        has_real_time_(model.recency == Recency::real_time),
+        reporter_(reporter) {}
 
   Versions run() && {
     found_.transactions.resize(history_.size());
@@ -94,7 +99,8 @@ class VersionFinder {
   std::optional<Writes> writes_in(const Body& result, Txn txn, const Key& key) const {
     Writes writes;
     // Many programs return 0 for a register that does not exist, and Maelstrom accepts that.
-    if (result.is_null() || (result == 0 && !key.writes.contains("0"))) return writes;
+    if (result.is_null() || (zero_is_absent_ && result == 0 && !key.writes.contains("0")))
+      return writes;
     for (std::size_t index = 0; index < (lists_ ? result.size() : 1); ++index) {
       const std::string value = (lists_ ? result[index] : result).dump();
       const auto reject = [&](const char* rule, const char* why) {
@@ -103,13 +109,26 @@ class VersionFinder {
         return std::nullopt;
       };
       const auto write = key.writes.find(value);
-      if (write == key.writes.end() || history_[write->second.txn].invoked > history_[txn].returned)
+      if (write == key.writes.end())
         return reject("unwritten value", "which no client had written");
+      if (history_[write->second.txn].invoked > history_[txn].returned) {
+        if (has_real_time_)
+          return reject("unwritten value", "but the write began after the read had returned");
+        warn_of_early_read(txn, write->second.txn);
+      }
       if (has_failed(write->second) && !allows_dirty_reads())
         return reject("aborted read", "which a failed transaction wrote (G1a)");
       writes.push_back(&write->second);
     }
     return writes;
+  }
+
+  void warn_of_early_read(Txn reader, Txn writer) const {
+    if (!reporter_.findings.warnings.empty()) return;
+    reporter_.findings.warnings.push_back(
+        fmt::format("{} reads a value of {}, which began after the read had returned; only models "
+                    "with real time forbid that",
+                    reporter_.quoted(reader), reporter_.quoted(writer)));
   }
 
   void add_read(Txn txn, Key& key, Writes writes, const Writes& own) {
@@ -203,8 +222,9 @@ class VersionFinder {
   }
 
   const History& history_;
-  bool lists_;
+  bool lists_, zero_is_absent_;
   IsolationLevel level_;
+  bool has_real_time_;
   const TxnReporter& reporter_;
   std::map<std::string, Key> keys_;
   Versions found_;
@@ -224,9 +244,9 @@ void TxnReporter::report(const char* rule, Txn txn, const std::string& predicate
   findings.report(rule, history[txn].returned, quoted(txn) + " " + predicate);
 }
 
-Versions find_versions(const History& history, bool lists, IsolationLevel level,
-                       const TxnReporter& reporter) {
-  return VersionFinder(history, lists, level, reporter).run();
+Versions find_versions(const History& history, const IsolationOptions& options,
+                       const IsolationModel& model, const TxnReporter& reporter) {
+  return VersionFinder(history, options, model, reporter).run();
 }
 
 }  // namespace lockstep::sim::maelstrom

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/isolation/isolation.hpp"
 #include "sim/check/isolation/isolation_models.hpp"
 #include "sim/check/maelstrom/rpc.hpp"
 
@@ -54,7 +55,7 @@ struct TxnReporter {
 };
 
 // The result is incomplete if a violation was reported.
-[[nodiscard]] Versions find_versions(const History& history, bool lists, IsolationLevel level,
-                                     const TxnReporter& reporter);
+[[nodiscard]] Versions find_versions(const History& history, const IsolationOptions& options,
+                                     const IsolationModel& model, const TxnReporter& reporter);
 
 }  // namespace lockstep::sim::maelstrom

@@ -39,7 +39,8 @@ struct Findings {
   std::vector<Violation> violations;
   std::vector<std::string> doubts;  // reasons why a run without violations is undecided
   std::vector<std::pair<std::string, double>> metrics;
-  std::vector<std::string> notes = {};  // parts of a check that were not completed
+  std::vector<std::string> notes = {};     // parts of a check that were not completed
+  std::vector<std::string> warnings = {};  // what is allowed, but probably not intended
 
   // Keeps only the first violation of each rule.
   void report(std::string rule, Instant at, std::string text);
