@@ -162,7 +162,7 @@ def check_json_and_page(context):
             "stuck": {"id": 3, "client": "c2", "text": "get register found \"5\"", "invoked": 6,
                       "returned": 7},
             "state": "\"4\"", "text": "key register: #3 c2 get register found \"5\" cannot be linearized; "
-                                      "the value before it is \"4\""}, "--json")
+                                      "the value before it is \"4\"", "not_judged": []}, "--json")
         page = (folder / "page.html").read_text(encoding="utf-8")
         checks.that('class="verdict violated"' in page and 'id="stuck"' in page, "--html draws it")
         checks.that(not re.search(r"(?:src|href)\s*=\s*[\"']?(?:https?:)?//", page),
@@ -196,8 +196,12 @@ def check_transactions(context):
     skew = json.dumps([{"type": kind, "process": key, "value": [["r", key, None], ["w", 1 - key, 1]]}
                        for kind in ("invoke", "ok") for key in (0, 1)])
     replies = "\n".join(line for line in stale.splitlines() if ":invoke" not in line)
+    early = events((0, ":txn", "[[:r :a nil]]", "[[:r :a 7]]"), (1, ":txn", "[[:w :a 7]]", "[[:w :a 7]]"))
     with context.scratch() as folder:
         for text, options, code, output in (
+                (early, "", 1, "the write began after the read"),
+                (early, "--consistency-models read-committed", 0, "warning: "),
+                (fresh.replace(":x [1]", ":x"), "", 65, "needs its result"),
                 (stale, "", 1, "(process 1, line 4) -rw->"),
                 (stale, "--model multi-register --json", 1, '"rules":["real-time cycle"]'),
                 (stale, "--consistency-models serializable,cursor-stability", 0, "valid"),
@@ -223,4 +227,66 @@ def check_transactions(context):
                                  f"lin {options} prints {output}", answer)
 
 
-CHECKS = (check_verdicts, check_forms, check_appends, check_json_and_page, check_own_runs, check_transactions)
+def events(*operations):
+    """EDN for (process, function, invoked value, completed value), one operation after the other."""
+    return "".join(f"{{:process {process} :type {kind} :f {function} :value {value}}}\n"
+                   for process, function, *values in operations for kind, value in zip((":invoke", ":ok"), values))
+
+
+def json_events(process, found):
+    return json.dumps([{"process": who, "type": kind, "f": function, "value": value} for who, kind, function, value in (
+        (0, "invoke", "write", 1), (0, "ok", "write", 1), (process, "invoke", "read", None), (process, "ok", "read", found))])
+
+
+NIL = events((0, ":read", "nil", "nil"))
+# A file, its text, options, the exit codes without and with --strict, and the kinds that are not judged without it.
+OMISSIONS = (
+    ("lost.edn", WRITE + NIL, "", 0, 1, ["nil_read"]),
+    ("empty.EDN", NIL + WRITE, "", 0, 0, ["nil_read"]),
+    ("lost.JSON", json_events(1, None), "", 0, 1, ["nil_read"]),
+    ("lost.TXT", LINES.replace("7", "nil"), "", 0, 1, ["nil_read"]),
+    ("cleared.edn", WRITE + events((0, ":write", "nil", "nil")) + NIL + events((0, ":cas", "[nil 2]", "[nil 2]")),
+     "", 0, 0, ["nil_read"]),
+    ("part.edn", events((0, ":txn", "[[:r :x]]", "[[:r :x nil]]")), "--model multi-register", 0, 1, ["nil_read"]),
+    ("zero.edn", events((0, ":txn", "[[:r :x nil] [:w :x 1]]", "[[:r :x 0] [:w :x 1]]")), "", 0, 1, ["zero_read"]),
+    ("keyed.edn", events((0, ":write", "[7 1]", "[7 1]"), (1, ":read", "nil", "[7 1]")), "", 0, 0, []),
+    ("digits.json", json_events("1", 2), "", 1, 1, []),
+    ("named.json", json_events("alice", 2), "", 1, 1, []),
+    ("named.json", json_events("alice", 1), "", 0, 0, []),
+    ("named.edn", WRITE + events((":bob", ":read", "nil", 2)), "", 1, 1, []),
+    ("named.txt", LINES.replace("1\t:", ":bob\t:"), "", 1, 1, []),
+    ("named.edn", events((":bob", ":txn", "[[:w :x 1] [:r :x]]", "[[:w :x 1] [:r :x 2]]")), "", 1, 1, []),
+    ("nemesis.json", json_events("nemesis", 2), "", 0, 2, ["other_process"]),
+    ("nemesis.edn", WRITE + events((":nemesis", ":start", "nil", "nil")), "", 0, 0, []),
+    ("chaos.edn", WRITE + events((":chaos", ":start", "nil", "nil")), "", 0, 2, ["other_process"]),
+    ("typo.LOG", BAD.replace("2\t:ok", "2\t:okay"), "", 0, 2, ["unread_line", "unanswered"]),
+    ("swapped.edn", events((0, ":write", 1, 2)), "", 0, 2, ["mismatched_completion"]),
+    ("failed.edn", WRITE + WRITE.replace(":ok", ":fail"), "", 0, 0, ["failed"]),
+    ("nothing.edn", READ.replace(":ok", ":info"), "--start 0", 0, 2, ["unanswered"]),
+    ("short.edn", events((0, ":txn", "[[:append :a 7] [:r :a]]", "[[:append :a 7] [:r :a [7]]]")), "", 0, 0, []),
+)
+
+
+def check_omissions(context):
+    """Whatever a verdict does not cover is listed in every kind of output."""
+    checks = context.checks
+    with context.scratch() as folder:
+        for name, text, options, code, strict_code, kinds in OMISSIONS:
+            (folder / name).write_text(text)
+            plain, as_json, strict = (context.program.run("lin", name, *options.split(), *more, cwd=folder)
+                                      for more in ((), ("--json",), ("--strict",)))
+            listed = as_json.json().get("not_judged", [])
+            checks.equal((plain.code, strict.code, [entry["kind"] for entry in listed]), (code, strict_code, kinds),
+                         f"lin {name} without and with --strict", plain)
+            checks.equal(re.findall(r"not judged: (.*)", plain.out), [entry["text"] for entry in listed],
+                         f"the text lists the same for {name}")
+        context.program.run("lin", "lost.edn", "--html", "page.html", cwd=folder)
+        checks.that("Not judged: 1 read of nil (line 4)" in (folder / "page.html").read_text(), "and so does the page")
+        (folder / "twice.NDJSON").write_text('{"id":1,"event":"invoke","client":"c1","verb":"get","t":1}\n'
+                                             '{"id":1,"event":"ok","found":"x","t":2}\n{"id":1,"event":"fail","t":3}\n')
+        refused = context.program.run("lin", "twice.NDJSON", cwd=folder)
+        checks.that("line 3: operation 1 ends twice" in refused.err, "a second result is refused", refused)
+
+
+CHECKS = (check_verdicts, check_forms, check_appends, check_json_and_page, check_own_runs, check_transactions,
+          check_omissions)

@@ -6,21 +6,27 @@
 #include <charconv>
 #include <map>
 #include <set>
+#include <utility>
 
 namespace lockstep::sim {
 
 namespace {
 
-// The function is a keyword in EDN and a string in JSON.
+// The function is a keyword in EDN and a string in JSON. A read may lack its value.
 bool is_micro_operation(const Edn& value, std::string_view function) {
-  if (value.kind != Edn::Kind::vector || value.items.size() != 3) return false;
+  const std::size_t size = value.items.size();
+  if (value.kind != Edn::Kind::vector || (size != 3 && (size != 2 || function != "r")))
+    return false;
   const std::string_view name = value.items[0].text;
   return name.substr(name.starts_with(':') ? 1 : 0) == function;
 }
 
 class ElleReader {
  public:
-  explicit ElleReader(bool lists) { history_.lists = lists; }
+  ElleReader(bool lists, Omissions omitted, bool strict) : strict_(strict) {
+    history_.lists = lists;
+    history_.omitted = std::move(omitted);
+  }
 
   ElleHistory read(const std::vector<JepsenEvent>& events) && {
     if (events.empty()) throw HistoryRefused("has no transactions; name a history of Elle");
@@ -31,6 +37,7 @@ class ElleReader {
       if (is_invocation(event) || !history_.has_invocations) invoke(event);
       if (!is_invocation(event)) complete(event);
     }
+    count_omissions();
     return std::move(history_);
   }
 
@@ -70,6 +77,19 @@ class ElleReader {
     for (std::size_t index = 0; index < items.size(); ++index)
       operations[index][0] = is_micro_operation(items[index], "r") ? "r" : write;
     return operations;
+  }
+
+  void count_omissions() {
+    for (const auto& [write, line] : zero_reads_) {
+      if (!writes_.contains(write)) history_.omitted.add(Omissions::Kind::zero_read, line);
+    }
+    for (const Rpc& rpc : history_.transactions) {
+      if (rpc.result == Rpc::Result::failed) history_.omitted.add(Omissions::Kind::failed);
+      if (rpc.result != Rpc::Result::unknown) continue;
+      for (const Body& operation : rpc.request["txn"]) {
+        if (operation[0] == "r") history_.omitted.add(Omissions::Kind::unanswered);
+      }
+    }
   }
 
   static Body without_results(Body operations) {
@@ -112,8 +132,13 @@ class ElleReader {
     if (without_results(operations) != rpc.request["txn"])
       refuse(event, "the operations must be those of the invocation, with the reads filled in");
     for (const Body& operation : operations) {
-      if (history_.lists && operation[0] == "r" && !maelstrom::is_list(operation[2]))
+      if (operation[0] != "r") continue;
+      if (operation.size() != 3)
+        refuse(event, "a read that succeeded needs its result, as in [:r KEY nil]");
+      if (history_.lists && !maelstrom::is_list(operation[2]))
         refuse(event, "a read of a list must return a list or nil");
+      if (!strict_ && operation[2] == 0)
+        zero_reads_.emplace_back(Body::array({"w", operation[1], 0}).dump(), event.line);
     }
     rpc.result = Rpc::Result::ok;
     rpc.reply = Body::object({{"txn", operations}}).dump();
@@ -124,6 +149,8 @@ class ElleReader {
   std::map<std::string, std::size_t> pending_;    // by process: a position in the history
   std::map<std::string, std::uint32_t> clients_;  // by process
   std::set<std::string> writes_;
+  bool strict_;
+  std::vector<std::pair<std::string, std::size_t>> zero_reads_;  // the matching write, and the line
 };
 
 }  // namespace
@@ -135,8 +162,9 @@ bool has_micro_operation(const std::vector<JepsenEvent>& events, std::string_vie
   });
 }
 
-ElleHistory read_elle_history(const std::vector<JepsenEvent>& events, bool lists) {
-  return ElleReader(lists).read(events);
+ElleHistory read_elle_history(const std::vector<JepsenEvent>& events, bool lists, Omissions omitted,
+                              bool strict) {
+  return ElleReader(lists, std::move(omitted), strict).read(events);
 }
 
 }  // namespace lockstep::sim

@@ -17,13 +17,16 @@ struct ElleHistory {
   maelstrom::History transactions;   // their times are the positions of the events
   std::vector<std::string> origins;  // one for each transaction: "process 3, line 17"
   bool has_invocations = true;       // without them, all transactions count as concurrent
+  Omissions omitted;
 };
 
 // `function` has no colon.
 [[nodiscard]] bool has_micro_operation(const std::vector<JepsenEvent>& events,
                                        std::string_view function);
 
+// `omitted` is what the events leave out. With `strict`, a read of 0 is a read like any other.
 // Throws HistoryRefused: what is wrong, and in which line.
-[[nodiscard]] ElleHistory read_elle_history(const std::vector<JepsenEvent>& events, bool lists);
+[[nodiscard]] ElleHistory read_elle_history(const std::vector<JepsenEvent>& events, bool lists,
+                                            Omissions omitted, bool strict);
 
 }  // namespace lockstep::sim

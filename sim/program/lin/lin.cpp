@@ -12,11 +12,13 @@
 
 #include "core/text/saved_text.hpp"
 #include "core/text/to_text.hpp"
+#include "sim/base/file_extension.hpp"
 #include "sim/check/external/histories_of_others.hpp"
 #include "sim/check/external/judge.hpp"
 #include "sim/check/operations.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/lin/elle_history.hpp"
+#include "sim/program/lin/not_judged.hpp"
 #include "sim/program/lin/transactions.hpp"
 #include "sim/program/maelstrom/consistency_models.hpp"
 #include "sim/program/results/results.hpp"
@@ -35,7 +37,7 @@ struct Flags {
   std::string model, format, html;
   std::optional<std::string> start;
   std::uint64_t steps = SearchLimit().steps;
-  bool json = false;
+  bool json = false, strict = false;
 };
 
 struct Format {
@@ -54,13 +56,13 @@ struct NoInput : std::runtime_error {
 
 // By the ending, and by what the text looks like where one ending has two formats.
 std::string_view format_name(const fs::path& file, std::string_view text) {
-  const std::string ending = file.extension().string();
-  if (ending == ".ndjson") return "lockstep";
-  if (ending == ".edn") return "knossos-edn";
-  if (ending == ".json") return "jepsen";
-  if (ending == ".log")
+  const std::string name = file.string();
+  if (has_extension(name, ".ndjson")) return "lockstep";
+  if (has_extension(name, ".edn")) return "knossos-edn";
+  if (has_extension(name, ".json")) return "jepsen";
+  if (has_extension(name, ".log"))
     return text.find("jepsen.util - ") != std::string_view::npos ? "porcupine-etcd" : "jepsen";
-  if (ending == ".txt")
+  if (has_extension(name, ".txt"))
     return text.find('{') == text.find_first_not_of(" \t\r\n") ? "porcupine-kv" : "jepsen";
   throw HistoryRefused("cannot detect the format from the file extension; name one with --format");
 }
@@ -98,19 +100,31 @@ struct Judged {
   ModelName model = ModelName::kv;
   std::vector<HistoryOperation> history;
   Judgement judgement;
+  ExternalReader reader;
 };
 
-std::vector<HistoryOperation> read_history(const Flags& flags, const Judged& it,
+std::vector<HistoryOperation> read_history(const Flags& flags, Judged& it,
                                            const std::string& text) {
   const std::string_view format = it.format->name;
   const bool of_jepsen = format == "jepsen" || format == "knossos-edn";
   if (flags.start && !of_jepsen)
     throw HistoryRefused("--start applies only to Jepsen histories; the initial state of a " +
                          std::string(format) + " history is fixed");
-  if (of_jepsen) return read_jepsen(text, it.model, flags.start);
-  if (format == "porcupine-etcd") return read_etcd_log(text);
-  if (format == "porcupine-kv") return read_porcupine_kv(text);
+  if (of_jepsen) return it.reader.jepsen(text, it.model, flags.start);
+  if (format == "porcupine-etcd") return it.reader.etcd_log(text);
+  if (format == "porcupine-kv") return it.reader.porcupine_kv(text);
   return read_history_ndjson(text);
+}
+
+// For --strict. The writes that give the registers their first values belong to no client.
+void require_evidence(Judged& it) {
+  if (it.judgement.verdict != Verdict::linearizable) return;
+  const bool has_result = std::ranges::any_of(it.history, [](const HistoryOperation& operation) {
+    return operation.client != nobody && operation.outcome == HistoryOperation::Outcome::ok;
+  });
+  if (has_result && !it.reader.omitted.may_hide_violation()) return;
+  it.judgement.verdict = Verdict::undecided;
+  it.judgement.text = has_result ? strict_doubt : "no operation succeeded";
 }
 
 Judged judged(const Flags& flags, const fs::path& file, const std::string& text) {
@@ -118,6 +132,7 @@ Judged judged(const Flags& flags, const fs::path& file, const std::string& text)
   out.file = file.string();
   out.format = &format_of(flags, file, text);
   out.model = flags.model.empty() ? out.format->model : *model_of(flags.model);
+  out.reader.judges_nil = flags.strict;
   try {
     out.history = read_history(flags, out, text);
   } catch (const HistoryRefused&) {
@@ -133,6 +148,8 @@ Judged judged(const Flags& flags, const fs::path& file, const std::string& text)
   SearchLimit limit;
   limit.steps = flags.steps;
   out.judgement = judge(out.model, out.history, limit);
+  out.reader.count_unjudged(out.history);
+  if (flags.strict) require_evidence(out);
   return out;
 }
 
@@ -163,7 +180,8 @@ ordered_json as_json(const Judged& it) {
                      {"order", std::move(order)}}},
                    {"stuck", nullptr},
                    {"state", judgement.state},
-                   {"text", judgement.text}};
+                   {"text", judgement.text},
+                   {"not_judged", not_judged_json(it.reader.omitted)}};
   if (judgement.stuck) out["stuck"] = operation_json(it.history[*judgement.stuck]);
   return out;
 }
@@ -185,7 +203,10 @@ void print(const Judged& it) {
 
 void write_page(const std::string& path, const Judged& it) {
   std::ofstream out(path, std::ios::binary);
-  out << render_order({it.file, it.model, it.format->name == "lockstep"}, it.history, it.judgement);
+  OrderPage page{it.file, it.model, it.format->name == "lockstep"};
+  for (const Omission& omission : it.reader.omitted.list())
+    page.not_judged.push_back(omission.text);
+  out << render_order(page, it.history, it.judgement);
   if (!out.flush()) throw OutputError(path + ": cannot be written; name another place with --html");
 }
 
@@ -213,21 +234,24 @@ std::optional<ElleHistory> transactions_in(const Flags& flags, const fs::path& f
   const std::string_view format = format_of(flags, file, text).name;
   const bool of_jepsen = format == "jepsen" || format == "knossos-edn" ||
                          (format == "porcupine-etcd" && flags.format.empty());
+  Omissions omitted;
   if (flags.model == "list-append" || flags.model == "rw-register") {
     if (!of_jepsen)
       throw HistoryRefused("--model " + flags.model +
                            " needs a Jepsen history; use --format jepsen");
-    return read_elle_history(jepsen_events(text), flags.model == "list-append");
+    const std::vector<JepsenEvent> events = jepsen_events(text, omitted);
+    return read_elle_history(events, flags.model == "list-append", omitted, flags.strict);
   }
   if (!of_jepsen || (!flags.model.empty() && flags.model != "multi-register")) return std::nullopt;
   // Most other histories need not be parsed twice.
   const auto contains = [&](const char* part) { return text.find(part) != std::string::npos; };
   if (!contains("append") && !contains(":w ") && !contains(":w,") && !contains("\"w\""))
     return std::nullopt;
-  const std::vector<JepsenEvent> events = jepsen_events(text);
-  if (has_micro_operation(events, "append")) return read_elle_history(events, true);
+  const std::vector<JepsenEvent> events = jepsen_events(text, omitted);
+  if (has_micro_operation(events, "append"))
+    return read_elle_history(events, true, omitted, flags.strict);
   if (flags.model.empty() && has_micro_operation(events, "w"))
-    return read_elle_history(events, false);
+    return read_elle_history(events, false, omitted, flags.strict);
   return std::nullopt;
 }
 
@@ -238,17 +262,20 @@ int judge_file(const Flags& flags, const std::string& file) {
     if (const auto history = transactions_in(flags, path, text)) {
       if (flags.start || !flags.html.empty())
         throw HistoryRefused("--start and --html do not apply to Elle's histories; omit them");
-      return check_transactions(*history, {path.string(), format_of(flags, path, text).name,
-                                           flags.consistency_models, flags.steps, flags.json});
+      return check_transactions(
+          *history, {path.string(), format_of(flags, path, text).name, flags.consistency_models,
+                     flags.steps, flags.json, flags.strict});
     }
     if (!flags.consistency_models.empty())
       throw HistoryRefused("--consistency-models needs --model list-append or --model rw-register");
     const Judged it = judged(flags, path, text);
     if (!flags.html.empty()) write_page(flags.html, it);
-    if (flags.json)
+    if (flags.json) {
       fmt::print("{}\n", as_json(it).dump(-1, ' ', false, ordered_json::error_handler_t::replace));
-    else
+    } else {
       print(it);
+      print_not_judged(it.reader.omitted);
+    }
     return exit_code_of(it.judgement.verdict);
   } catch (const HistoryRefused& refused) {
     fmt::print(stderr, "{}: {}\n", file, refused.what());
@@ -292,6 +319,8 @@ Word lin_word() {
             "register of a multi-register)");
   word.flag("--steps N", flags.steps,
             "maximum number of search steps before the result is undecided");
+  word.flag("--strict", flags.strict,
+            "judge reads of nil too, and give the verdict undecided if a result is left out");
   word.flag("--json", flags.json, "print one JSON object per file");
   word.flag("--html FILE", flags.html,
             "write a diagram of the history and the order found to FILE");

@@ -8,6 +8,7 @@
 #include "sim/check/isolation/isolation.hpp"
 #include "sim/check/isolation/isolation_models.hpp"
 #include "sim/program/common/exit_codes.hpp"
+#include "sim/program/lin/not_judged.hpp"
 
 namespace lockstep::sim {
 
@@ -30,15 +31,18 @@ maelstrom::Findings isolation_findings(const ElleHistory& history,
   if (std::none_of(all.begin(), all.end(), [](const maelstrom::Rpc& rpc) { return rpc.ok(); }))
     findings.doubts.emplace_back("no transaction succeeded");
   for (const std::string& model : options.models) {
-    const auto found =
-        maelstrom::check_isolation(all, {history.lists, model, options.steps, origin});
+    const auto found = maelstrom::check_isolation(
+        all, {history.lists, model, options.steps, origin, !options.strict});
     for (const Violation& violation : found.violations)
       findings.report(violation.rule, violation.at, violation.text);
     findings.doubts.insert(findings.doubts.end(), found.notes.begin(), found.notes.end());
+    if (findings.warnings.empty()) findings.warnings = found.warnings;
     if (history.has_invocations || !includes_real_time(model)) continue;
     findings.doubts.push_back(
         model + " needs :invoke events; add them, or choose weaker --consistency-models");
   }
+  if (options.strict && history.omitted.may_hide_violation())
+    findings.doubts.emplace_back(strict_doubt);
   return findings;
 }
 
@@ -63,14 +67,21 @@ int check_transactions(const ElleHistory& history, TransactionCheckOptions optio
                                 fmt::join(options.models, ", ")));
   }
   if (options.json) {
-    const ordered_json out{
-        {"file", options.file}, {"format", options.format},
-        {"model", model},       {"consistency_models", options.models},
-        {"verdict", verdict},   {"operations", history.transactions.size()},
-        {"rules", rules},       {"text", fmt::format("{}", fmt::join(lines, "; "))}};
+    const ordered_json out{{"file", options.file},
+                           {"format", options.format},
+                           {"model", model},
+                           {"consistency_models", options.models},
+                           {"verdict", verdict},
+                           {"operations", history.transactions.size()},
+                           {"rules", rules},
+                           {"text", fmt::format("{}", fmt::join(lines, "; "))},
+                           {"not_judged", not_judged_json(history.omitted)},
+                           {"warnings", findings.warnings}};
     fmt::print("{}\n", out.dump(-1, ' ', false, ordered_json::error_handler_t::replace));
   } else {
     fmt::print("{}: {}: {}\n", options.file, verdict, fmt::join(lines, "\n  "));
+    print_not_judged(history.omitted);
+    for (const std::string& warning : findings.warnings) fmt::print("  warning: {}\n", warning);
   }
   return violated ? exit_violated : undecided ? exit_undecided : exit_pass;
 }

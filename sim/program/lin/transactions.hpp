@@ -15,7 +15,7 @@ struct TransactionCheckOptions {
   std::string_view format;
   std::vector<std::string> models;  // empty: strict-serializable
   std::uint64_t steps = 0;
-  bool json = false;
+  bool json = false, strict = false;
 };
 
 // Returns the exit code. A check that is incomplete is undecided.

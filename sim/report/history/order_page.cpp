@@ -38,6 +38,7 @@ constexpr std::string_view own_style = R"(
 .order .path { fill: none; stroke: var(--focus); stroke-width: 1.2; opacity: .8; }
 .order .turn { fill: var(--focus); }
 .order .turn-number { fill: var(--focus); font-size: 9px; text-anchor: middle; }
+.not-judged { color: var(--open); }
 .stuck-row td { color: var(--bad); font-weight: 600; }
 )";
 
@@ -169,6 +170,8 @@ void head(Buffer& out, const OrderPage& page, const Judgement& judgement) {
     add(out, "<p id=\"why\">{}</p>\n", escaped_html(judgement.text));
   else
     add(out, "<div id=\"broken\"><div>{}</div></div>\n", escaped_html(judgement.text));
+  for (const std::string& omission : page.not_judged)
+    add(out, "<p class=\"not-judged\">Not judged: {}</p>\n", escaped_html(omission));
   add(out, "<dl class=\"cards\">");
   add_card(out, "model", std::string(sim::name_of(page.model)));
   add_card(out, "operations", std::to_string(judgement.operations));

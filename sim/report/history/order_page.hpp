@@ -14,7 +14,8 @@ namespace lockstep::sim {
 struct OrderPage {
   std::string title;
   ModelName model = ModelName::kv;
-  bool timed = true;  // false: times are the places of events in a text
+  bool timed = true;                         // false: times are the places of events in a text
+  std::vector<std::string> not_judged = {};  // what the verdict does not cover
 };
 
 [[nodiscard]] std::string render_order(const OrderPage& page,
