@@ -106,6 +106,9 @@ class GrowingSet(Node):
         self.peers = body["topology"][self.name]
 
     def add(self, body):
+        if BUG == "toggle":
+            self.values ^= {body.get("element", body.get("message"))}
+            return None
         self.gossip({"values": [body.get("element", body.get("message"))], "sender": None})
         if BUG == "forget" and body["element"] == 0:
             return {"type": "error", "code": 13}

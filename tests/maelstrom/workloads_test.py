@@ -29,6 +29,7 @@ class Workloads(unittest.TestCase):
             ("unique-ids", "flaky", "--availability 0.4"),
             ("broadcast", "", "--node-count 3 --nemesis partition,pause,lose,duplicate,reorder"),
             ("g-set", "", """--fault '{"at": "0.5 s", "isolate": "n1"}' --concurrency 1"""),
+            ("g-set", "", "--repeat 0.5 --nemesis partition,duplicate"),
             ("g-counter", "", BUSY),
             ("pn-counter", "unsure", "--latency 20 --latency-dist uniform"),
             ("lin-kv", "", f"{BUSY} {ALL_FAULTS} --latency-dist exponential"),
@@ -56,6 +57,8 @@ class Workloads(unittest.TestCase):
             ("broadcast", "guess", one, "unwritten value"),
             ("g-set", "", f"{one} --nemesis kill", "lost value"),
             ("g-set", "forget", one, "lost value"),
+            ("g-set", "toggle", f"{one} --repeat 0.25", "lost value"),
+            ("broadcast", "toggle", f"{one} --repeat 0.25", "lost value"),
             ("g-counter", "no-cas", BUSY, "wrong sum"),
             ("g-counter", "deny", one, "wrong sum"),
             ("pn-counter", "unsigned", one, "wrong sum"),
@@ -104,6 +107,9 @@ class Workloads(unittest.TestCase):
                 summary = test(*case)
                 self.assertEqual(summary["verdict"], "undecided")
                 self.assertIn(reason, " ".join(summary["reasons"]))
+
+    def test_a_set_without_a_repeated_element_has_a_warning(self):
+        self.assertIn("warning: no element was added twice", test("g-set", "toggle", "--node-count 1")["reasons"][0])
 
     def test_an_incomplete_check_has_a_note(self):
         summary = test("txn-list-append", "", "--node-count 1 --consistency-models cursor-stability,PL-3U")

@@ -90,7 +90,10 @@ class TestSession final : public hosted::Session {
     outcome.ended = testbed_.now;
     for (const std::string& note : testbed_.findings.notes)
       outcome.reasons.push_back("note: " + note);
+    for (const std::string& warning : testbed_.findings.warnings)
+      outcome.reasons.push_back("warning: " + warning);
     const std::vector<std::string>& doubts = testbed_.findings.doubts;
+    list_workload_check(outcome.checks);
     if (outcome.verdict != RunVerdict::pass || !outcome.violations.empty() || doubts.empty())
       return;
     outcome.verdict = RunVerdict::undecided;
@@ -98,6 +101,18 @@ class TestSession final : public hosted::Session {
   }
 
  private:
+  // The protocol's rules are those of all workloads, so the list names the one workload instead.
+  void list_workload_check(CheckList& checks) const {
+    for (const std::string& rule : maelstrom_description().invariants) checks.remove(rule);
+    const std::string name = "the workload " + testbed_.settings.workload;
+    if (!testbed_.findings.notes.empty()) {
+      checks.skipped("a part of the consistency model", "the check is incomplete",
+                     "choose another model, or lower the rate");
+    }
+    if (testbed_.findings.doubts.empty()) return checks.judged(name);
+    checks.skipped(name, "the history gave too little to judge", "see the other reasons");
+  }
+
   Testbed& testbed_;
   std::vector<HistoryOperation> history_;
 };

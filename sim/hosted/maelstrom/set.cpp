@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 
 #include "sim/hosted/maelstrom/topology.hpp"
 #include "sim/hosted/maelstrom/workload.hpp"
@@ -14,7 +13,9 @@ namespace lockstep::sim::maelstrom {
 namespace {
 
 struct Element {
-  const Rpc* add = nullptr;
+  const Rpc* first_add = nullptr;
+  const Rpc* possible_add = nullptr;      // the first that did not fail
+  const Rpc* acknowledged_add = nullptr;  // the first that was acknowledged
   std::optional<Instant> known = {};      // when it was first acknowledged or read
   Instant last_missed = {};               // the start of the last read that lacked it
   std::optional<Instant> last_seen = {};  // the start of the last read that had it
@@ -23,6 +24,17 @@ struct Element {
   const Rpc* finally_missed_by = nullptr;  // the final read that started last
 };
 using Elements = std::map<std::int64_t, Element>;
+
+void note_add(const Rpc& add, Element& element) {
+  const auto keep_first = [&](const Rpc*& first) {
+    if (first == nullptr || add.invoked < first->invoked) first = &add;
+  };
+  keep_first(element.first_add);
+  if (add.result != Rpc::Result::failed) keep_first(element.possible_add);
+  if (!add.ok() || (element.known && *element.known <= add.returned)) return;
+  element.acknowledged_add = &add;
+  element.known = add.returned;
+}
 
 // As in Jepsen, an element that was lost or never read has no stable latency.
 bool is_stable(const Element& element) {
@@ -52,12 +64,15 @@ class GrowingSet final : public Workload {
 
   Body generate(Random& random) override {
     if (random.below(2) == 0) return {{"type", "read"}};
-    return {{"type", add_type_}, {element_key_, next_element_++}};
+    const bool repeats =
+        !settings_.repeat.never() && next_element_ > 0 && random.chance(settings_.repeat);
+    return {{"type", add_type_},
+            {element_key_, repeats ? random.between(0, next_element_ - 1) : next_element_++}};
   }
   bool admit(const Body& request) override {
     const Body& element = member(request, element_key_);
     if (member(request, "type") != add_type_) return member(request, "type") == "read";
-    return element.is_number_integer() && admitted_.insert(element.get<std::int64_t>()).second;
+    return element.is_number_integer();
   }
   std::optional<Body> setup_request() const override {
     if (!is_broadcast_) return std::nullopt;
@@ -72,10 +87,11 @@ class GrowingSet final : public Workload {
 
   void check(const History& history, Findings& findings) const override {
     Elements elements;
+    std::size_t additions = 0;
     for (const Rpc& rpc : history) {
       if (rpc.type() != add_type_) continue;
-      Element& element = elements[rpc.request[element_key_].get<std::int64_t>()] = {&rpc};
-      if (rpc.ok()) element.known = rpc.returned;
+      note_add(rpc, elements[rpc.request[element_key_].get<std::int64_t>()]);
+      ++additions;
     }
     for (const Rpc& rpc : history) {
       if (rpc.type() != "read" || !rpc.ok()) continue;
@@ -87,6 +103,9 @@ class GrowingSet final : public Workload {
     const auto is_known = [](const auto& entry) { return entry.second.known.has_value(); };
     if (findings.doubts.empty() && std::none_of(elements.begin(), elements.end(), is_known))
       findings.doubts.emplace_back("no value was added; raise the rate or the time limit");
+    // Maelstrom promises that a broadcast's messages are unique, but a set must accept any element.
+    if (!is_broadcast_ && additions == elements.size() && findings.violations.empty())
+      findings.warnings.emplace_back("no element was added twice; to test that, use --repeat 0.25");
     add_stable_latencies(elements, findings);
   }
 
@@ -95,17 +114,17 @@ class GrowingSet final : public Workload {
     for (const Body& value : read.replied(list_key_)) {
       const auto found =
           value.is_number_integer() ? elements.find(value.get<std::int64_t>()) : elements.end();
-      if (found == elements.end() || found->second.add->invoked > read.returned) {
+      if (found == elements.end() || found->second.first_add->invoked > read.returned) {
         findings.report("unwritten value", read.returned,
                         fmt::format("{} returned {}, which no client had sent", read.origin(),
                                     excerpt(value.dump())));
         continue;
       }
       Element& element = found->second;
-      if (element.add->result == Rpc::Result::failed) {
+      if (element.possible_add == nullptr || element.possible_add->invoked > read.returned) {
         findings.report("aborted read", read.returned,
                         fmt::format("{} returned {}, which {} had refused with a definite error",
-                                    read.origin(), found->first, element.add->origin()));
+                                    read.origin(), found->first, element.first_add->origin()));
       }
       element.last_seen_by = &read;
       element.last_seen = std::max(element.last_seen.value_or(read.invoked), read.invoked);
@@ -127,10 +146,10 @@ class GrowingSet final : public Workload {
   static void check_not_lost(std::int64_t value, const Element& element, Findings& findings) {
     const Rpc* const read = element.finally_missed_by;
     if (read == nullptr || !element.known) return;
-    const bool acknowledged = element.add->ok();
+    const bool acknowledged = element.acknowledged_add != nullptr;
     // An addition without a result may take effect as late as during the final reads.
     if (!acknowledged && *element.known >= read->invoked) return;
-    const Rpc& witness = acknowledged ? *element.add : *element.first_seen_by;
+    const Rpc& witness = acknowledged ? *element.acknowledged_add : *element.first_seen_by;
     findings.report("lost value", witness.returned,
                     fmt::format("{} {} {}, but the final read from {} lacks it", witness.origin(),
                                 acknowledged ? "acknowledged" : "returned", value, read->origin()));
@@ -142,7 +161,6 @@ class GrowingSet final : public Workload {
   std::string element_key_ = is_broadcast_ ? "message" : "element";
   std::string list_key_ = is_broadcast_ ? "messages" : "value";
   std::int64_t next_element_ = 0;
-  std::set<std::int64_t> admitted_;
 };
 
 }  // namespace

@@ -1,6 +1,7 @@
 // The stable latencies of a set. workloads_brute_force_test.cpp tests the verdicts.
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -75,6 +76,21 @@ TEST_CASE("maelstrom: only stable elements have a stable latency") {
 
 TEST_CASE("maelstrom: elements that were never read have no stable latency") {
   CHECK(SetHistory().metrics().empty());
+}
+
+TEST_CASE("maelstrom: a set's workload repeats elements only if asked to") {
+  for (const Ratio repeat : {Ratio{}, Ratio{1, 4}}) {
+    Settings settings;
+    settings.workload = "g-set";
+    settings.repeat = repeat;
+    const auto workload = set_workload(settings);
+    Random random(1);
+    std::map<std::string, int> requests;
+    for (int count = 0; count < 100; ++count) ++requests[workload->generate(random).dump()];
+    requests.erase(R"({"type":"read"})");
+    const auto is_repeated = [](const auto& request) { return request.second > 1; };
+    CHECK(std::ranges::any_of(requests, is_repeated) == !repeat.never());
+  }
 }
 
 }  // namespace

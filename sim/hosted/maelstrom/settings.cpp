@@ -126,6 +126,9 @@ Settings read_settings(Reader& config, std::uint32_t nodes) {
   if (!models.empty()) settings.consistency_models.clear();
   for (const Value& model : models)
     settings.consistency_models.push_back(model_names()[model.choice(model_names())]);
+  settings.repeat = config.ratio("repeat", {});
+  if (!settings.repeat.never() && settings.workload != "g-set" && settings.workload != "broadcast")
+    config.fail("repeat", "only the workloads g-set and broadcast repeat values; leave it out");
   read_operations(config, settings);
   read_node_names(config, settings);
   read_script(config, settings);

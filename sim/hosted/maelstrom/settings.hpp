@@ -47,6 +47,7 @@ struct Settings {
 
   std::vector<std::string> operations = {};  // of lin-kv; empty: all
   std::vector<std::string> node_names = {};  // one for each node; empty: n0, n1 and so on
+  Ratio repeat = {};  // of a set's additions, those that add an earlier element again
 
   // Nodes are counted from 0.
   [[nodiscard]] std::string name_of(std::uint32_t node) const;

@@ -144,13 +144,19 @@ TEST_CASE("maelstrom: brute force agrees with the checker of counters") {
   });
 }
 
-// An addition takes effect at one instant, or never. No read shows the element before that instant,
-// and every final read that starts later shows it.
-bool has_instant_of_effect(const Rpc& add, std::size_t element,
+// An element enters the set at one instant, or never. No read shows the element before that
+// instant, and every final read that starts later shows it.
+bool has_instant_of_effect(const History& adds, std::size_t element,
                            const std::vector<std::pair<Rpc, std::set<std::size_t>>>& reads) {
   const Instant never(sample_end + 10);
-  for (Instant effect = add.invoked; effect <= never; effect = effect + nanoseconds(1)) {
-    if (!may_have(add, effect != never) || (add.ok() && effect > add.returned)) continue;
+  for (Instant effect; effect <= never; effect = effect + nanoseconds(1)) {
+    const auto is_cause = [&](const Rpc& add) {
+      return may_have(add, true) && add.invoked <= effect;
+    };
+    const auto is_earlier = [&](const Rpc& add) { return add.ok() && add.returned < effect; };
+    if (std::ranges::any_of(adds, is_earlier) ||
+        (effect != never && std::ranges::none_of(adds, is_cause)))
+      continue;
     const auto fits = [&](const auto& read) {
       const auto& [rpc, shown] = read;
       return shown.contains(element) ? effect <= rpc.returned
@@ -167,6 +173,10 @@ void fill_set_sample(JudgedSample& sample, const char* add, const char* element_
   bool any_known = false;
   for (std::size_t element = 0; element < elements; ++element)
     any_known |= sample.add({{"type", add}, {element_key, element}}, "{}").ok();
+  for (auto count = sample.random.below(3); count > 0; --count)
+    any_known |=
+        sample.add({{"type", add}, {element_key, sample.random.below(elements)}}, "{}").ok();
+  const History adds = sample.history;
   std::vector<std::pair<Rpc, std::set<std::size_t>>> reads;
   for (std::uint32_t turn = 0; turn < 2 + sample_nodes; ++turn) {
     std::set<std::size_t> shown;
@@ -184,8 +194,11 @@ void fill_set_sample(JudgedSample& sample, const char* add, const char* element_
     sample.valid &= !shown.contains(elements);
   }
   sample.conclusive &= any_known;
-  for (std::size_t element = 0; element < elements; ++element)
-    sample.valid &= has_instant_of_effect(sample.history[element], element, reads);
+  for (std::size_t element = 0; element < elements; ++element) {
+    History own = adds;
+    std::erase_if(own, [&](const Rpc& rpc) { return rpc.request[element_key] != element; });
+    sample.valid &= has_instant_of_effect(own, element, reads);
+  }
 }
 
 TEST_CASE("maelstrom: brute force agrees with the checker of sets") {

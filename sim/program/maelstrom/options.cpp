@@ -123,6 +123,7 @@ Json config_json(const TestOptions& options) {
   if (!options.real_time)
     config["preempt"] = options.preempt ? fraction_text(*options.preempt) : "1/20";
   if (!options.operations.empty()) config["operations"] = options.operations;
+  if (options.repeat) config["repeat"] = fraction_text(*options.repeat);
   if (!options.node_names.empty()) config["node_names"] = options.node_names;
   return config;
 }
@@ -182,6 +183,8 @@ void TestOptions::add_to(command_line::Word& word) {
             "how many messages a node may send in one second (default: 25000)");
   word.flag("--operations NAMES", comma_separated(operations, operation_names()),
             "comma-separated operations of lin-kv (default: read,write,cas)");
+  word.flag("--repeat FRACTION", within(repeat, 0, 1),
+            "how often g-set and broadcast add an earlier value again (default: 0)");
   word.flag("--preempt FRACTION", within(preempt, 0, 1),
             "how often a thread is preempted at a read or write (default: 0.05)");
   word.flag("--real-time", real_time, "run without the supervisor; such a run cannot be repeated");

@@ -26,6 +26,7 @@ struct TestOptions {
   std::vector<std::string> operations = {}, node_names = {};
   std::optional<double> preempt = {};
   bool has_node_count = false;  // as in Maelstrom, --node-count overrides the names
+  std::optional<double> repeat = {};
 
   void add_to(command_line::Word& word);
   // Throws BadUsage or ScenarioError.
