@@ -75,6 +75,16 @@ def check_sweep(checks, program, file):
     checks.equal(edited, clean, "an edited sweep keeps its axes and verdicts")
 
 
+def check_accents(checks, program, file):
+    file.write_text("Re\u0301gion,took_ms\nZ\u00fcrich,1\nZu\u0308rich,3\nZurich,7\n", encoding="utf-8")
+    told = program.run("stats", file, "--by", "r\u00e9gion", "--json")
+    checks.equal([row["n"] for row in told.json().get("rows", [])], [2, 1], "one group for both encodings", told)
+    table = tables.read([file], ["r\u00e9gion"])
+    checks.equal(list(table.frame["r\u00e9gion"].value_counts()), [2, 1], "and the same in the plotter")
+    kept = tables.where(table, {"r\u00e9gion": "Zu\u0308rich"}, "spec")
+    checks.equal(len(kept.frame), 2, "either encoding selects both")
+
+
 def main():
     program, checks = program_from_arguments(__doc__), Checks()
     with tempfile.TemporaryDirectory(prefix="lockstep-") as folder:
@@ -82,6 +92,7 @@ def main():
         for text, lines in TABLES:
             check_table(checks, program, file, text, lines)
         check_sweep(checks, program, file)
+        check_accents(checks, program, file)
         file.write_text("Ms,MS\n1,2\n")
         checks.equal(program.run("stats", file, "--column", "ms").code, 65, "an ambiguous name is refused")
     return checks.finish()

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <initializer_list>
 
+#include "sim/base/stats/decomposed.hpp"
 #include "sim/base/stats/quantity.hpp"
 
 namespace lockstep::sim::table_layout {
@@ -55,7 +56,7 @@ bool has_only_names(const Row& row) {
 }  // namespace
 
 std::string name_key(std::string_view name) {
-  std::string key(name);
+  std::string key = decomposed(name);
   for (char& c : key) {
     if ('A' <= c && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
     if (c == ' ' || c == '-') c = '_';

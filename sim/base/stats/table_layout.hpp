@@ -18,7 +18,8 @@ struct Row {
 // How many rows at the top of a table are searched for the header.
 inline constexpr std::size_t top_rows = 30;
 
-// Equal for names that differ only in ASCII letter case, or in spaces and hyphens for underscores.
+// Equal for names that differ only in ASCII letter case, in spaces and hyphens for underscores,
+// or in how their accents are encoded.
 [[nodiscard]] std::string name_key(std::string_view name);
 // The column with exactly this name, or else the only one with the same key; otherwise end().
 [[nodiscard]] std::vector<std::string>::const_iterator find_column(

@@ -11,6 +11,8 @@
 #include <sstream>
 
 #include "core/text/to_text.hpp"
+#include "sim/base/file_extension.hpp"
+#include "sim/base/stats/decomposed.hpp"
 #include "sim/base/stats/quantity.hpp"
 #include "sim/base/stats/table.hpp"
 #include "sim/base/stats/windows.hpp"
@@ -61,12 +63,14 @@ Texts restored_names(const Texts& header) {
   return is_ours(keys) && !is_ours(header) ? keys : header;
 }
 
-// Groups in the order in which they came up.
+// Groups in the order in which they came up. A group keeps the first spelling of its accents.
 class Groups {
  public:
   explicit Groups(std::size_t columns) : columns_(columns) {}
   Group& at(const Texts& key) {
-    const auto [it, added] = places_.try_emplace(key, groups_.size());
+    Texts normal;
+    for (const std::string& name : key) normal.push_back(decomposed(name));
+    const auto [it, added] = places_.try_emplace(std::move(normal), groups_.size());
     if (added) groups_.push_back({key, std::vector<std::vector<double>>(columns_)});
     return groups_[it->second];
   }
@@ -349,8 +353,8 @@ fs::path table_file(const fs::path& result, const Wanted& wanted) {
 
 Grouped group_result(const fs::path& result, const Wanted& wanted) {
   const fs::path file = table_file(result, wanted);
-  Grouped out = file.extension() == ".ndjson" ? group_history(file, wanted)
-                                              : group_csv(CsvTable(file), wanted);
+  Grouped out = has_extension(file.string(), ".ndjson") ? group_history(file, wanted)
+                                                        : group_csv(CsvTable(file), wanted);
   out.result = result.string();
   out.file = file.string();
   return out;

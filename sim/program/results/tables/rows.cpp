@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "sim/base/stats/decomposed.hpp"
 #include "sim/base/stats/ecdf.hpp"
 #include "sim/base/stats/table_layout.hpp"
 #include "sim/program/results/tables/csv_text.hpp"
@@ -26,11 +27,15 @@ StatsRow stats_row(const std::string& result, const Group& group, const std::str
   return row;
 }
 
+bool read_alike(const std::vector<std::string>& a, const std::vector<std::string>& b) {
+  return std::ranges::equal(a, b, {}, decomposed, decomposed);
+}
+
 const Samples* samples_in(const Grouped& of, const std::vector<std::string>& key,
                           const std::string& column) {
   const auto place = table_layout::find_column(of.columns, column);
   const auto group = std::find_if(of.groups.begin(), of.groups.end(),
-                                  [&](const Group& one) { return one.key == key; });
+                                  [&](const Group& one) { return read_alike(one.key, key); });
   if (place == of.columns.end() || group == of.groups.end()) return nullptr;
   return &group->samples[static_cast<std::size_t>(place - of.columns.begin())];
 }
@@ -49,7 +54,7 @@ StatsTable stats_of(const std::vector<Grouped>& results, const Bootstrap& how) {
   table.how = how;
   if (!results.empty()) table.by = results.front().by;
   for (const Grouped& of : results) {
-    if (of.by != table.by)
+    if (!read_alike(of.by, table.by))
       throw BrokenRun(fmt::format(
           "{}: grouped by '{}', not by '{}' like {}; use --by to name columns that both have",
           of.file, fmt::join(of.by, ","), fmt::join(table.by, ","), results.front().file));
