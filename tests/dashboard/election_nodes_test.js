@@ -64,7 +64,9 @@ async function actsUnderAToken(page) {
 }
 
 run(async (browser) => {
-  const nodes = new Nodes(process.argv[2], process.argv[3], {election: true});
+  // On a busy machine, the followers have just asked the first leader to hand over, and pause before they ask again.
+  // Meanwhile, the leader whose CPU is full must not be replaced for its score.
+  const nodes = new Nodes(process.argv[2], process.argv[3], {election: true, flags: () => ['--election.min_office', '600 s']});
   process.on('exit', () => nodes.stop());
   await nodes.start();
   await nodes.leader();
