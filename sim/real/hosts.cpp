@@ -10,6 +10,7 @@
 
 #include "core/text/one_line.hpp"
 #include "sim/base/process/programs.hpp"
+#include "sim/real/ssh_options.hpp"
 #include "sim/scenario/read_files.hpp"
 
 namespace lockstep::real {
@@ -75,10 +76,11 @@ Hosts::Hosts(const sim::Scenario& scenario, Placement placement,
       continue;
     }
     if (n < entries.size()) sessions_.push_back(open_session(entries[n]));
-    const auto& [host, process, directory] = sessions_[n % entries.size()];
+    const Session& session = sessions_[n % entries.size()];
+    const auto& [host, process, directory, ssh_options] = session;
     const auto program = host.program.empty() ? directory + "/" + node_program : host.program;
     site.host = host.destination;
-    site.command = over_ssh(host, "exec " + remote_path(program) + " --controlled");
+    site.command = over_ssh(session, "exec " + remote_path(program) + " --controlled");
     site.timeout = host.timeout;
     site.address = host.address;
     site.listen.host = host.listen.empty() ? host.address : host.listen;
@@ -90,13 +92,11 @@ Hosts::Hosts(const sim::Scenario& scenario, Placement placement,
 }
 
 // ssh takes the first value of each option, so the user's command can override these.
-std::vector<std::string> Hosts::over_ssh(const HostEntry& host, const std::string& script) const {
-  return {
-      "sh", "-c",
-      fmt::format("exec {} -T -o BatchMode=yes -o ConnectTimeout={} -o ServerAliveInterval=10 "
-                  "{} {}",
-                  placement_.ssh, host.timeout.ns() / seconds(1).ns(), shell_word(host.destination),
-                  shell_word("exec sh -c " + shell_word(script)))};
+std::vector<std::string> Hosts::over_ssh(const Session& session, const std::string& script) const {
+  return {"sh", "-c",
+          fmt::format("exec {} {} {} {}", placement_.ssh, session.ssh_options,
+                      shell_word(session.host.destination),
+                      shell_word("exec sh -c " + shell_word(script)))};
 }
 
 std::string Hosts::archive_for(const HostEntry& host) const {
@@ -118,9 +118,10 @@ Hosts::Session Hosts::open_session(const HostEntry& host) const {
   const std::string archive = archive_for(host);
   const std::string parent =
       host.directory.empty() ? R"("${TMPDIR:-/tmp}")" : remote_path(host.directory);
-  const auto command = over_ssh(host, fmt::format(session_script, parent, archive.size()));
-  Session session{
-      host, std::make_unique<PipedProcess>(command, nodes_folder_ / "ssh.txt", host.timeout), {}};
+  Session session{host, nullptr, "", ssh_options_for(placement_.ssh, host)};
+  const auto command = over_ssh(session, fmt::format(session_script, parent, archive.size()));
+  session.process =
+      std::make_unique<PipedProcess>(command, nodes_folder_ / "ssh.txt", host.timeout);
   PipedProcess& ssh = *session.process;
   ssh.write(archive);
   constexpr std::size_t longest_greeting = 8192;

@@ -42,9 +42,10 @@ class Hosts {
     HostEntry host;
     std::unique_ptr<PipedProcess> process;
     std::string directory;
+    std::string ssh_options;
   };
 
-  [[nodiscard]] std::vector<std::string> over_ssh(const HostEntry& host,
+  [[nodiscard]] std::vector<std::string> over_ssh(const Session& session,
                                                   const std::string& script) const;
   [[nodiscard]] std::string archive_for(const HostEntry& host) const;
   [[nodiscard]] Session open_session(const HostEntry& host) const;

@@ -3,6 +3,8 @@
 
 import json
 import shlex
+import shutil
+import unittest
 
 from common import PROGRAMS, Case, add, main, steps_of
 
@@ -19,6 +21,11 @@ while data := os.read(0, 65536):
     time.sleep(0.3)
     os.write(1, data)
 """)
+# The real ssh only evaluates its configuration. The settings of each login go to a file.
+CONFIGURED = """
+[[ $1 == -G ]] && exec ssh -F config "$@"
+ssh -F config -G "$@" >>settings </dev/null || exit 255
+"""
 
 
 class Logins(Case):
@@ -67,6 +74,20 @@ class Logins(Case):
             self.assertEqual(json.loads((path / "manifest.json").read_text())["hosts"], ["one", "two"])
             wrong = self.on_hosts(NODE, end.join([*lines, "three port=0"]))
             self.assertIn("hosts:4:1", self.lockstep("run", "scenario.json", *wrong, code=65))
+
+    @unittest.skipUnless(shutil.which("ssh"), "it needs ssh")
+    def test_the_configuration_of_ssh_applies(self):
+        for config, expected in (
+                ("RemoteCommand tmux attach\nRequestTTY force\nStdinNull yes",
+                 {"requesttty false", "stdinnull no", "serveraliveinterval 10", "connecttimeout 30"}),
+                ("ServerAliveInterval 300\nConnectTimeout 7", {"serveraliveinterval 300", "connecttimeout 7"})):
+            (self.folder / "config").write_text(f"Host lab\n{config}\n")
+            (self.folder / "settings").write_text("")
+            flags = self.on_hosts(NODE)
+            (self.folder / "login").write_text(CONFIGURED + LOGIN + NODE)
+            self.summary({"nodes": 1, "duration": "10 ms"}, *flags)
+            settings = (self.folder / "settings").read_text().splitlines()
+            self.assertEqual({setting: settings.count(setting) for setting in expected}, dict.fromkeys(expected, 2))
 
     def test_a_missing_library(self):
         loader = "echo 'error while loading shared libraries: libfmt.so.9' >&2; exit 127"
