@@ -44,7 +44,7 @@ PLANNED = """
 # n1 and n2 are on the left of the link "middle", and n3 and n4 on its right.
 DUMBBELL = """<?xml version='1.0'?>
 <!DOCTYPE platform SYSTEM "https://simgrid.org/simgrid.dtd">
-<platform version="4.1"><zone id="z" routing="Full">
+<platform version="4.1">{config}<zone id="z" routing="Full">
 <host id="a" speed="1Gf"/> <host id="b" speed="1Gf"/> <host id="c" speed="1Gf"/> <host id="d" speed="1Gf"/>
 <link id="middle" bandwidth="1MBps" latency="1ms" sharing_policy="{policy}" {more}/>
 <link id="near" bandwidth="1GBps" latency="0ms" sharing_policy="FATPIPE"/>
@@ -87,13 +87,16 @@ class Capacity(Project):
         return [Message(sender, to, size, at * MS, arrivals[numbers[at * MS]])
                 for at, sender, to, size in plan if numbers.get(at * MS) in arrivals]
 
-    def on_dumbbell(self, policy: str, plan: list[list[int]], more: str = "") -> list[Message]:
+    def on_dumbbell(self, policy: str, plan: list[list[int]], more: str = "", config: dict[str, str] | None = None,
+                    **network: Any) -> list[Message]:
         if "simgrid" not in self.fabrics:
             self.skipTest("this build has no SimGrid")
         direction = 'direction="UP"' if policy == "SPLITDUPLEX" else ""
         routes = "".join(ACROSS.format(left, right, direction) for left in "ab" for right in "cd")
-        self.write("platform.xml", DUMBBELL.format(policy=policy, more=more, routes=routes))
-        return self.deliver("simgrid", plan, network={"platform": "platform.xml"})
+        settings = "".join(f'<prop id="{key}" value="{value}"/>' for key, value in (config or {}).items())
+        self.write("platform.xml", DUMBBELL.format(policy=policy, more=more, routes=routes,
+                                                   config=settings and f"<config>{settings}</config>"))
+        return self.deliver("simgrid", plan, network={"platform": "platform.xml"} | network)
 
     def assert_within_capacity(self, messages: list[Message], ns_per_byte: int = NS_PER_BYTE) -> None:
         for first in messages:
@@ -180,6 +183,41 @@ class Capacity(Project):
         self.write("bandwidth.profile", "0.101 100000\n")
         message, = self.on_dumbbell("SHARED", [[1, 1, 3, 200_000]], 'bandwidth_file="bandwidth.profile"')
         self.assertAlmostEqual(message.arrived / MS, 1102, delta=40)
+
+    def test_messages_continue_when_a_bandwidth_of_zero_ends(self) -> None:
+        self.write("bandwidth.profile", "0.1 0\n1.1 1000000\n")
+        during, before = (500, 1000, 1102), (51, 100_000, 1152)
+        for network, (at, size, arrives) in [({"quantum": "64 KiB"}, during),
+                                             *itertools.product(({}, {"queues": False}), (during, before))]:
+            with self.subTest(network, at=at):
+                message, = self.on_dumbbell("SHARED", [[at, 1, 3, size]], 'bandwidth_file="bandwidth.profile"',
+                                            **network)
+                self.assertAlmostEqual(message.arrived / MS, arrives, delta=4)
+
+    def test_a_profile_may_have_a_byte_order_mark(self) -> None:
+        for encoding in ("utf-8-sig", "utf-16"):
+            (self.folder / "slow.profile").write_text("0 100000\r\n", encoding=encoding)
+            message, = self.on_dumbbell("SHARED", [[1, 1, 3, 10_000]], 'bandwidth_file="slow.profile"')
+            self.assertAlmostEqual(message.arrived / MS, 102, delta=0.5)
+        self.write("slow.profile", "time bandwidth\n")
+        self.assertIn("has text where a number belongs", self.lockstep("run", "s.json", code=65))
+
+    def test_constant_factors_of_a_platform_apply_and_other_settings_get_a_warning(self) -> None:
+        factors = {"network/latency-factor": "10", "network/bandwidth-factor": "0.5"}
+        for queues, size in itertools.product((True, False), (1000, 100_000)):
+            with self.subTest(queues=queues, size=size):
+                message, = self.on_dumbbell("SHARED", [[1, 1, 3, size]], config=factors, queues=queues)
+                self.assertAlmostEqual((message.arrived - message.sent) / MS, 10 + size / 500, delta=0.1)
+                self.assertNotIn("is ignored", str(self.summary["reasons"]))
+        for key, value in {"smpi/lat-factor": "0:2;1000:3", "network/model": "LV08"}.items():
+            self.on_dumbbell("SHARED", [[1, 1, 3, 1]], config={key: value})
+            self.assertIn(f"warning: the platform's setting {key} = '{value}' is ignored",
+                          self.lockstep("run", "s.json", "--no-write"))
+
+    def test_a_closed_loop_without_latency_is_refused_or_ends_and_is_no_storm(self) -> None:
+        keys = {"protocol": str(ROOT / "docs/examples/abd.py"), "nodes": 5, "network": {"latency": "0 s"}}
+        self.assertIn("never advances the clock", self.simulate(**keys | {"nodes": 1}, workload={"clients": 1}, code=65))
+        self.simulate(**keys, workload={"clients": 1, "operations": 6000})
 
     def test_a_crash_loses_the_unsent_messages_and_later_ones_do_not_wait_for_them(self) -> None:
         plan = [[1, 1, 2, 50_000], [2, 1, 2, 50_000], [3, 1, 2, 1], [500, 1, 2, 7]]
@@ -281,7 +319,8 @@ class Capacity(Project):
         self.assertEqual(syncing["state"], "unlimited")
         self.assertIn("a sync takes all waiting records", syncing["text"])
         writing = bottleneck("disk.bandwidth=200 kbps")
-        self.assertEqual((writing["state"], writing["kind"]), ("saturated", "disk"))
+        self.assertEqual((writing["name"], sorted(writing["saturated"])), (None, [f"disk n{n}" for n in range(1, 6)]))
+        self.assertIn("a single run cannot tell", writing["text"])
 
     def test_results_of_a_release_without_queues_replay_without_them(self) -> None:
         short = ("workload.clients=4", "duration=1300 ms", 'workload.warm_up=0 s', "workload.window=300 ms")

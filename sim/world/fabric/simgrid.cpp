@@ -99,8 +99,6 @@ class SimGridFabric final : public Fabric {
     flows_.insert(slot);
     auto worker =
         simgrid_calls::add_actor("flow", hosts_[from], [this, from, to, bytes, late, slot] {
-          while (from_file_ && route(from, to).bandwidth == outage_bandwidth)
-            sg::this_actor::sleep_for(outage_poll_interval.seconds());
           sg::Comm::sendto(hosts_[from], hosts_[to], bytes);
           const Instant arrived(nanoseconds_of(sg::Engine::get_clock()));
           stepper_->agenda().add(std::max(arrived, reached_) + late, slot);

@@ -49,12 +49,20 @@ std::string readable(const std::string& file) {
   const std::string renamed =
       with_renamed_companions(*text, file, [](const std::string& written, const std::string& path) {
         const auto profile = platform_text(path);
-        return !profile || is_plain_text(path, *profile) ? written : copy_in_memory(path, *profile);
+        if (!profile || is_plain_text(path, *profile)) return written;
+        // SimGrid takes the name as relative to the folder of the platform's copy.
+        return "../../.." + copy_in_memory(path, *profile);
       });
   if (renamed == *text && is_plain_text(file, *text)) return file;
   const auto folder = std::filesystem::absolute(file).parent_path();
   simgrid_engine().set_config("path:" + folder.string());
   return copy_in_memory(file, renamed);
+}
+
+// SimGrid's flows take a bandwidth of 0 for no limit at all.
+void slow_to_a_trickle(const sg::Link& link) {
+  constexpr double trickle = 0.01;  // bytes per second, which still counts as an outage
+  if (link.get_bandwidth() <= 0) sg::Link::by_name(link.get_name())->set_bandwidth(trickle);
 }
 
 // In the order of the file; SimGrid itself has them in that of their names.
@@ -69,6 +77,8 @@ std::vector<sg::Host*> load_hosts(const std::string& file) {
     if (seen->all.insert(&host).second) seen->in_order.push_back(&host);
   });
   simgrid_engine().load_platform(readable(file));
+  for (const sg::Link* link : simgrid_engine().get_all_links()) slow_to_a_trickle(*link);
+  sg::Link::on_bandwidth_change_cb(slow_to_a_trickle);
   return seen->in_order;
 }
 
@@ -233,10 +243,10 @@ void judge_simgrid_platform(const Scenario& scenario) {
   if (platform.empty()) return;
   const Endpoints endpoints{scenario.nodes, scenario.workload.clients};
   std::string why = failure_of([&] { judge(platform, place(scenario, endpoints), endpoints); });
-  if (why == "stod")  // all that SimGrid reports of a malformed number
+  if (why == "stod" || why == "invalid double")  // all that SimGrid reports of a malformed number
     why =
-        "a profile or a setting has text where a number belongs; write each line of a profile as "
-        "a time and a value, such as \"1.5 1e6\"";
+        "a profile or a setting has text where a number belongs; give each factor in <config> one "
+        "number, and each line of a profile a time and a value, such as \"1.5 1e6\"";
   if (!why.empty())
     throw ScenarioError(scenario.file, {}, "network.platform", platform + ": " + why);
 }
