@@ -3,7 +3,8 @@
 
 from common import Case, main
 
-LOAD = {"duration": "300 ms", "workload": {"clients": 4, "keys": 2, "think": "5 ms", "mix": {"get": 1, "put": 1}}}
+LOAD = {"duration": "300 ms",
+        "workload": {"clients": 4, "keys": 2, "think": "5 ms", "timeout": "30 ms", "mix": {"get": 3, "put": 1}}}
 
 
 def scenario(mode, **keys):
@@ -14,7 +15,9 @@ class Sharing(Case):
     def test_a_store_in_a_static_variable_is_named(self):
         for mode, name in (("global", "sharing::everything"), ("pointer", "behind_pointer"),
                            ("per_thread", "of_thread")):
-            self.assertRegex(self.violation(scenario(mode)), f"^shared state: n.*{name}")
+            text = self.violation(scenario(mode))
+            self.assertRegex(text, f"^shared state: n.*{name}")
+            self.assertNotIn("'lockstep::", text)
 
     def test_a_static_variable_does_not_survive_a_crash(self):
         self.summary(scenario("restart"))

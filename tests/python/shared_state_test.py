@@ -35,7 +35,8 @@ class Node(Machine):
     def serve(self, operation: Get | Put):
         return operation.apply(STORE)
 """
-LOAD = {"duration": "300 ms", "workload": {"clients": 4, "keys": 2, "think": "5 ms", "mix": {"get": 1, "put": 1}}}
+LOAD = {"duration": "300 ms",
+        "workload": {"clients": 4, "keys": 2, "think": "5 ms", "timeout": "30 ms", "mix": {"get": 3, "put": 1}}}
 CRASH = [{"at": "100 ms", "crash": "n1", "for": "10 ms"}]
 HARMLESS = """
 import functools
@@ -94,6 +95,12 @@ class SharedState(Project):
         self.assertEqual(found["rule"], "shared state")
         return found["text"]
 
+    def passes_the_test(self, **keys):
+        summary = json.loads(self.simulate("--json", **keys))
+        self.assertIn({"name": "shared state", "judged": True}, summary["checks"])
+        self.assertEqual(summary["reasons"], [])
+        return summary
+
     def test_every_hiding_place_is_found_and_named(self):
         self.write("helper.py", "import itertools\nids = itertools.count()\n")
         (self.folder / "elsewhere").mkdir()
@@ -113,6 +120,10 @@ class SharedState(Project):
             ("helper.ids", "import helper", "", "next(helper.ids)"),
             ("far.ids", "import far", "", "far.ids.pop()"),
             ("BOX", "@dataclass(frozen=True)\nclass Box:\n free: list\nBOX = Box([1, 2, 3])", "", "BOX.free.pop()"),
+            ("Id.number", "import itertools\n@dataclass\nclass Id:\n"
+             " number: int = field(default_factory=itertools.count().__next__)", "", "Id().number"),
+            ("Pool._field_defaults", "import typing\nclass Pool(typing.NamedTuple):\n free: list = [1, 2, 3]", "",
+             "Pool().free.pop()"),
             ("FREE", "FREE = [1, 2, 3]\ndef take(items): return items.pop()", "", "take(FREE)"),
             ("free", "import functools\n@functools.cache\ndef free(): return [1, 2, 3]", "", "free().pop()"),
         ]:
@@ -156,6 +167,19 @@ class SharedState(Project):
         self.simulate(**LOAD, nodes=1)
         self.assertIn("n1, after a restart,", self.violation(**LOAD, nodes=1, faults=CRASH))
 
+    def test_a_campaign_tests_runs_with_crashes(self):
+        self.protocol("""
+            STARTED = set()
+            class Node(Machine):
+                def start(self):
+                    self.notify(Ping(self.id in STARTED))
+                    STARTED.add(self.id)
+            @invariant
+            def holds(cluster): pass
+            """)
+        for seeds in ("2..60", "302..360", "602..660"):
+            self.assertIn("after a restart", self.lockstep("fuzz", "p.py", "--seeds", seeds, "--no-write", code=1))
+
     def test_a_folder_does_survive_a_crash(self):
         self.protocol("""
             import os
@@ -166,7 +190,7 @@ class SharedState(Project):
                     self.notify(Ping(os.path.getsize(self.folder / "starts")))
                     self.file.write("x")
             """)
-        self.assertRegex(self.simulate(faults=CRASH, expect={"strict": True}), "checked: .*shared state")
+        self.passes_the_test(faults=CRASH)
 
     def test_a_check_must_not_read_shared_state_from_the_machines(self):
         for members in ("def __init__(self): self.data = DATA", "data = property(lambda self: DATA)"):
@@ -194,9 +218,7 @@ class SharedState(Project):
 
     def test_caches_counters_and_ghost_variables_pass(self):
         self.protocol(HARMLESS)
-        tested = json.loads(self.simulate("--json", faults=CRASH))
-        self.assertEqual(tested["reasons"], [])
-        self.assertRegex(self.simulate(faults=CRASH), "checked: .*shared state")
+        tested = self.passes_the_test(faults=CRASH)
         untested = json.loads(self.simulate("--json", faults=CRASH, expect={"ignore": ["shared state"]}))
         self.assertEqual(tested["digest"], untested["digest"])
         self.lockstep("fuzz", "p.py", "--seeds", "1..6", "--no-write")
@@ -204,17 +226,17 @@ class SharedState(Project):
     def test_a_protocol_with_only_constants_is_not_replayed(self):
         self.protocol(IDS % ("import enum\nclass Kind(enum.Enum): A = 1\nTABLE = {1: 5, 2: 6}", "order = [2, 1]",
                              "TABLE[self.order[self.id - 1]]"))
-        self.assertNotIn("shared state", self.simulate(nodes=2))
+        self.assertNotIn("shared state", self.simulate("--json", nodes=2))
 
     def test_randomness_is_not_mistaken_for_shared_state(self):
         self.protocol(IDS % ("import random", "", "random.getrandbits(50)"))
-        self.assertIn("other outputs in a new process, so shared state was not checked", self.simulate())
+        self.assertIn("other outputs in a new process, so 'shared state' was not checked", self.simulate())
         self.simulate(expect={"strict": True}, code=2)
 
     def test_a_program_in_any_language(self):
         self.write("counter", SCRIPT)
         self.assertIn("n2 behaves differently", self.violation(protocol="./counter", nodes=2, config={"step": 1}))
-        self.assertRegex(self.simulate(protocol="./counter", nodes=2), "checked: .*shared state")
+        self.passes_the_test(protocol="./counter", nodes=2)
 
 
 class ProcessorTime(Project):

@@ -70,8 +70,11 @@ def _variables_of(modules: dict[str, types.ModuleType]) -> dict[str, Any]:
     owners: list[tuple[str, Any]] = [("" if name == "__protocol__" else name + ".", module)
                                      for name, module in modules.items()]
     for prefix, owner in owners:
+        for name, field in vars(owner).get("__dataclass_fields__", {}).items():
+            if field.default_factory is not dataclasses.MISSING:
+                found[prefix + name] = field.default_factory
         for name, value in vars(owner).items():
-            is_internal = name[:1] == "_" == name[-1:] or name in ("_abc_impl", "_field_defaults")
+            is_internal = name[:1] == "_" == name[-1:] or name == "_abc_impl"
             if is_internal and not isinstance(value, (types.FunctionType, classmethod, staticmethod)):
                 continue
             found[prefix + name] = value
@@ -252,7 +255,7 @@ class Isolation:
         files = [module.__file__ or "" for module in self.modules().values()]
         sources = []
         for file in files:
-            if file.endswith(".py"):
+            if file.lower().endswith(".py"):
                 with open(file, "rb") as source:
                     sources.append(source.read())
         return [ast.parse(source) for source in sources]

@@ -135,11 +135,17 @@ class Comparer {
 
   [[nodiscard]] std::string advice(const ReplayResult& together) const {
     const std::string remedy = "keep state in the machine, and pass it on in messages or records";
+    std::vector<std::string> names = protocol_.variable_names();
     if (!together.variables.empty()) {
-      return fmt::format("the run changed {}, which only simulated nodes share; {}",
-                         quoted_variables(together.variables), remedy);
+      // A change behind a pointer or within a cache is invisible.
+      std::erase_if(names, [&](const std::string& name) {
+        return std::any_of(together.variables.begin(), together.variables.end(),
+                           [&](const std::string& changed) { return changed.ends_with(name); });
+      });
+      return fmt::format("the run changed {}{}, which only simulated nodes share; {}",
+                         quoted_variables(together.variables),
+                         names.empty() ? "" : ", and perhaps " + quoted_variables(names), remedy);
     }
-    const std::vector<std::string> names = protocol_.variable_names();
     return fmt::format("simulated nodes share global variables{}, but real nodes do not; {}",
                        names.empty() ? "" : ", such as " + quoted_variables(names), remedy);
   }

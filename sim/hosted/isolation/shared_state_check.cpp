@@ -23,6 +23,17 @@ constexpr std::uint64_t max_recorded_bytes = 128 << 20;
 // Its forks are the workers of campaigns and sweeps.
 const pid_t process_of_single_runs = getpid();
 
+class WithoutDebugger {
+ public:
+  WithoutDebugger() = default;
+  ~WithoutDebugger() { sim::Debugger::current = debugger_; }
+  WithoutDebugger(const WithoutDebugger&) = delete;
+  WithoutDebugger& operator=(const WithoutDebugger&) = delete;
+
+ private:
+  sim::Debugger* debugger_ = std::exchange(sim::Debugger::current, nullptr);
+};
+
 class RecordedClient final : public Machine {
  public:
   RecordedClient(std::unique_ptr<Machine> client,
@@ -74,8 +85,6 @@ void SharedStateCheck::begin(const Definition& definition, SessionOptions& optio
   if (variables == Separable::Variables::none || sim::is_ignored(scenario, shared_state_rule))
     return;
   if (is_directed) return skip("the run follows a schedule", "run a scenario without one");
-  if (sim::Debugger::current != nullptr)
-    return skip("the run is being debugged", "run it without a debugger");
   if (variables == Separable::Variables::unknown && getpid() != process_of_single_runs &&
       scenario.seed % 32 != 1)
     return skip("a series of runs tests this program only with the seeds 1, 33, 65 and so on",
@@ -83,7 +92,6 @@ void SharedStateCheck::begin(const Definition& definition, SessionOptions& optio
   try {
     replayer_ = separable_->replayer(options);
     options.is_recorded = true;
-    skip("the run ended early", "fix the failure first");
   } catch (const std::runtime_error& error) {
     skip(error.what(), "allow more processes");
   }
@@ -120,6 +128,7 @@ void SharedStateCheck::skip(std::string reason, std::string remedy) {
 std::optional<sim::Violation> SharedStateCheck::judge(Instant now) {
   if (!replayer_) return std::nullopt;
   const Separable::Replayer replayer = std::exchange(replayer_, {});
+  const WithoutDebugger replays_skip_breakpoints;
   Comparison found;
   try {
     found = compare_with_separate_machines(std::move(recording_), replayer, *separable_);

@@ -54,9 +54,13 @@ std::multimap<std::string, VariableBytes> writable_objects() {
 
 std::string demangled(const std::string& symbol) {
   if (!symbol.starts_with("_Z")) return symbol;
-  char* const text = abi::__cxa_demangle(symbol.c_str(), nullptr, nullptr, nullptr);
+  const std::string mangled = symbol.substr(0, symbol.find('.'));  // an optimiser adds suffixes
+  char* const text = abi::__cxa_demangle(mangled.c_str(), nullptr, nullptr, nullptr);
   std::string name = text == nullptr ? symbol : text;
   std::free(text);
+  constexpr std::string_view tag = "[abi:cxx11]";
+  for (std::size_t at = name.find(tag); at != name.npos; at = name.find(tag))
+    name.erase(at, tag.size());
   return name;
 }
 
@@ -70,12 +74,18 @@ bool belongs_to_a_library(std::string_view name) {
 
 // A name that is missing here only costs the time to test a protocol that has no variables.
 bool belongs_to_the_author(std::string_view name) {
-  for (const char* prefix : {"lockstep::author::", "lockstep::byzantine::", "lockstep::child::",
-                             "lockstep::hosted::", "completed.", "_"}) {
+  for (const char* prefix :
+       {"lockstep::author::", "lockstep::byzantine::", "lockstep::child::", "lockstep::hosted::",
+        "lockstep::kv::", "lockstep::pbft::built_in::", "lockstep::real::", "completed."}) {
     if (name.starts_with(prefix)) return false;
   }
-  return !belongs_to_a_library(name) && !name.ends_with("_registration") &&
-         name.find("@GLIBC") == name.npos;
+  for (const char* own :
+       {"(anonymous namespace)::keeps_singles", "(anonymous namespace)::shelves",
+        "(anonymous namespace)::singles", "(anonymous namespace)::wants_huge_pages",
+        "lockstep::(anonymous namespace)::unreaped_children"}) {
+    if (name == own) return false;
+  }
+  return !belongs_to_a_library(name) && name.find("@GLIBC") == name.npos;
 }
 
 std::vector<StaticVariable> find_variables() {
@@ -146,7 +156,9 @@ const std::optional<std::vector<std::string>>& variables_of_author() {
     if (own_symbols().empty()) return std::nullopt;
     std::vector<std::string> found;
     for (const VariableSymbol& symbol : own_symbols()) {
-      if (std::string name = demangled(symbol.name); belongs_to_the_author(name))
+      std::string name = demangled(symbol.name);
+      const bool is_registration = symbol.size == 1 && name.ends_with("_registration");
+      if (symbol.size > 0 && !is_registration && belongs_to_the_author(name))
         found.push_back(std::move(name));
     }
     std::sort(found.begin(), found.end());
