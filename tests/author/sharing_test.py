@@ -32,13 +32,14 @@ class Sharing(Case):
     def test_a_counter_passes_with_the_same_digest(self):
         tested = self.summary(scenario("counted"))
         self.assertIn("shared state", self.lockstep("run", self.write(scenario("counted")), "--fabric", "loop"))
-        self.assertEqual(tested["digest"], self.summary(scenario("counted", expect={"ignore": ["shared state"]}))["digest"])
+        untested = self.summary(scenario("counted", expect={"ignore": ["shared state"]}))
+        self.assertEqual(tested["digest"], untested["digest"])
 
     def test_a_shared_value_that_reaches_only_the_state_is_a_warning(self):
         self.assertIn("has the same outputs but another state", str(self.summary(scenario("numbered"))["reasons"]))
 
     def test_a_campaign_finds_it(self):
-        found = self.lockstep("fuzz", "sharing", "--seeds", "1..4", "--set", "config.mode=global", "--jobs", "1", code=1)
+        found = self.lockstep("fuzz", "sharing", "--seeds", "1..4", "--set=config.mode=global", "--jobs", "1", code=1)
         self.assertRegex(found, "shared state.*sharing::everything")
 
 

@@ -220,7 +220,8 @@ class Go(Project):
         self.assertRegex(self.run_first(), "checked: .*shared state")
         self.build('"election_started", nil)', '"election_started", map[string]int{"count": starts})\n\tstarts++')
         self.assertRegex(self.run_first(code=1), "shared state: .*'main.starts'")
-        self.assertIn("'main.starts'", self.lockstep("fuzz", "my_ring/my_ring", "--seeds", "1..5", "--no-write", code=1))
+        campaign = self.lockstep("fuzz", "my_ring/my_ring", "--seeds", "1..5", "--no-write", code=1)
+        self.assertIn("'main.starts'", campaign)
 
     def test_wrong_arguments_are_refused(self):
         for words in (["lockstep", "--go"], ["v2", "--go"], ["Ring", "--go"], ["my_ring", "--go"],
