@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <set>
-#include <sstream>
 
 #include "core/text/one_line.hpp"
 #include "core/text/to_text.hpp"
@@ -12,6 +11,7 @@
 #include "sim/hosted/alarms.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/choices.hpp"
+#include "sim/hosted/completion.hpp"
 #include "sim/hosted/definition.hpp"
 #include "sim/hosted/operator.hpp"
 #include "sim/hosted/run.hpp"
@@ -23,7 +23,6 @@
 #include "sim/hosted/storm.hpp"
 #include "sim/hosted/wire_size.hpp"
 #include "sim/scenario/document.hpp"
-#include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/byzantine/payload_fields.hpp"
 #include "sim/world/world.hpp"
@@ -408,41 +407,6 @@ static void require_only_messages(const sim::Scenario& scenario) {
                   description.name, description.connections ? "connections" : "folders"));
 }
 
-// A broken rule of Raft may be harmless, so the result says what it has led to.
-static void report_harm(const Description& description, const sim::Scenario& scenario,
-                        sim::Outcome& outcome) {
-  const auto is_internal = [&](const sim::Violation& violation) {
-    return description.checks && description.checks->is_internal(violation.rule);
-  };
-  if (std::ranges::none_of(outcome.violations, is_internal)) return;
-  const auto harm = std::ranges::find_if(outcome.violations, [](const sim::Violation& violation) {
-    return violation.rule == linearizability_rule || violation.rule == "recovery" ||
-           violation.rule == library_failure;
-  });
-  const bool judges_clients = description.service && scenario.expect.linearizable.value_or(true);
-  outcome.reasons.push_back("note: the rules of Raft are internal; " +
-                            (harm != outcome.violations.end()
-                                 ? "this run also shows harm, as a violation of " + harm->rule
-                             : judges_clients ? "no harm to clients was found in this run"
-                                              : "this run did not check what clients see"));
-}
-
-static void list_idle_liveness(const Run& run, sim::Outcome& outcome) {
-  const Description& description = run.definition.description();
-  const sim::Scenario& scenario = *run.options.scenario;
-  if (run.liveness_postponed) {
-    for (const std::string& rule : description.liveness) {
-      outcome.checks.skipped(rule, "clients were active within 'recovers_within' of the end",
-                             "set an earlier workload.stop");
-    }
-  }
-  if (outcome.checks.is_judged("recovery") && scenario.workload.clients == 0 &&
-      scenario.format->liveness_rules.empty()) {
-    outcome.checks.skipped("recovery", "there are neither clients nor liveness conditions",
-                           "add one of the two, or remove expect.recovers_within");
-  }
-}
-
 std::unique_ptr<sim::EncodedMachine> make_encoded_machine(const sim::Scenario& scenario) {
   require_only_messages(scenario);
   const auto run = std::make_shared<Run>(scenario, sim::RunOptions(), false);
@@ -480,24 +444,7 @@ sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
   const auto run = std::make_shared<Run>(scenario, options, true);
   Run::latest = run;
   sim::Outcome outcome = sim::World<Simulated>(scenario, fabric, options).run();
-  run->session().amend(outcome);
-  run->shared_state.amend(outcome);
-  if (options.director == nullptr) run->notices.add_evidence(scenario, outcome);
-  if (run->service_checker) run->service_checker->amend(outcome);
-  report_harm(run->definition.description(), scenario, outcome);
-  list_idle_liveness(*run, outcome);
-  if (run->failure) {
-    // What the scenario expects of the rest of the run is beside the point.
-    std::erase_if(outcome.reasons,
-                  [](const std::string& reason) { return reason.starts_with("never seen: "); });
-    if (outcome.verdict == sim::RunVerdict::pass && sim::is_ignored(scenario, run->failure->rule)) {
-      outcome.verdict = sim::RunVerdict::undecided;
-      outcome.reasons.push_back("the run ended early with a violation of " + run->failure->rule);
-    }
-    std::istringstream details(run->failure->details);
-    for (std::string line; std::getline(details, line);)
-      outcome.reasons.push_back(text::one_line(line));
-  }
+  complete_outcome(*run, options.director != nullptr, outcome);
   outcome.protocol_warnings = current_warnings();
   for (const std::string& warning : outcome.protocol_warnings)
     outcome.reasons.push_back("warning: " + warning);

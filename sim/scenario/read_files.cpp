@@ -83,7 +83,7 @@ void keep_platform(std::vector<ReadFile>& files, std::string name, const std::st
                    const fs::path& path) {
   std::vector<ReadFile> companions;
   std::string kept =
-      with_renamed_companions(text, path, [&](const std::string& written, const std::string& found) {
+      with_renamed_companions(text, path, [&](const std::string& written, const auto& found) {
         std::string copy = name_of_copy(written);
         if (auto content = content_of(found)) {
           companions.push_back(
