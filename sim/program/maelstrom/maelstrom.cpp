@@ -76,6 +76,7 @@ void print_verdict(const RunRecord& record, const std::string& path) {
       fmt::print("to find a smaller failing test: {} shrink {}\n", own_command(),
                  command_argument(path + "/scenario.json"));
   }
+  fmt::print("{}", outcome.checks.judged_line());
   for (const std::string& reason : outcome.reasons) fmt::print("{}\n", reason);
   fmt::print("verdict: {}  digest: {}  seed: {}  steps: {}\n", coloured_verdict(outcome.verdict),
              outcome.digest == 0 ? "none" : digest_text(outcome.digest), record.scenario->seed,
