@@ -155,6 +155,12 @@ inline namespace built_in {
 Protocol hotstuff_protocol() {
   Protocol protocol = author::protocol_of(hotstuff::define_protocol().definition());
   protocol.run = hotstuff::run_replicas;
+  // A timeout that doubles without a bound can delay recovery for any length of time.
+  static const auto owes_with_bounded_timeout = protocol.attacks->owes;
+  protocol.attacks->owes = [](const Scenario& scenario, const Harms& harms) {
+    const bool doubles = scenario.config.find(R"("doubling")") != std::string::npos;
+    return doubles ? std::nullopt : owes_with_bounded_timeout(scenario, harms);
+  };
   protocol.attacks->timely_links = {.longest_delay = milliseconds(20),
                                     .observed_for = seconds(2),
                                     .adjust = hotstuff::expect_no_timeout};
