@@ -41,7 +41,7 @@ RALLY = """
 class Mailbox(Project):
     def rally(self, length, last_statement, code):
         self.protocol(RALLY % (length, last_statement))
-        return self.simulate(duration="100 s", code=code)
+        return self.simulate(duration="100 s", code=code, expect={"ignore": ["shared state"]})  # it has no mailbox
 
     def test_it_gives_the_same_run_as_pipes(self):
         with_mailbox = self.rally(2100, "assert has_mailbox()", code=0)
