@@ -35,7 +35,7 @@ def explain(saturated: Sequence[str], gain_of: Callable[[Resources], float]) -> 
     """`gain_of` returns the factor by which the throughput grows if the given resources are doubled."""
     gain, everything = functools.cache(gain_of), tuple(saturated)
     if gain(everything) < LEAST_GAIN:
-        return f"not what is saturated, because doubling that adds less than 5 % to the throughput: {listed(everything)}"
+        return f"not what is saturated, as doubling that adds less than 5 % to the throughput: {listed(everything)}"
     named = tuple(one for one in everything[:MOST_SINGLE_TRIALS] if gain((one,)) >= LEAST_GAIN)
     if named:
         text = ", ".join(f"{one} (doubling it gives {gain((one,)):.2f} times the throughput)" for one in named)

@@ -62,7 +62,11 @@ bool keeps_up_with_offer(const MeasuredLoad& load) {
   return load.is_open_loop && load.succeeded > 0 && load.succeeded * 100 >= load.offered * 95;
 }
 
-Bottleneck choose_among_saturated(const ResourceUses& saturated, const MeasuredLoad& load) {
+Bottleneck choose_among_saturated(const ResourceUses& saturated, const Utilisation& utilisation) {
+  const MeasuredLoad& load = utilisation.load;
+  // Otherwise the throughput depends on where the window happens to end.
+  const bool is_steady =
+      2 * load.mean_latency_ms <= (utilisation.window.to - utilisation.window.from).milliseconds();
   Bottleneck result{Bottleneck::State::saturated, nullptr, "", saturated};
   ResourceUses needed, bypassed;
   for (const ResourceUse* use : saturated)
@@ -70,7 +74,7 @@ Bottleneck choose_among_saturated(const ResourceUses& saturated, const MeasuredL
   if (keeps_up_with_offer(load)) {
     result.text = "none, because the throughput is within 5 % of the offered load; saturated: " +
                   list_of_resources(saturated);
-  } else if (needed.size() == 1 && holds_up_operations(*needed.front(), load)) {
+  } else if (is_steady && needed.size() == 1 && holds_up_operations(*needed.front(), load)) {
     result.resource = needed.front();
     result.text = with_load(*result.resource);
     if (!bypassed.empty())
@@ -93,7 +97,7 @@ Bottleneck find_bottleneck(const Utilisation& utilisation) {
     if (is_saturated(use)) saturated.push_back(&use);
     if (nearest == nullptr || use.demand > nearest->demand) nearest = &use;
   }
-  if (!saturated.empty()) return choose_among_saturated(saturated, utilisation.load);
+  if (!saturated.empty()) return choose_among_saturated(saturated, utilisation);
   const std::string remark = remark_on_others(utilisation, nearest);
   if (nearest == nullptr) {
     const char* none =

@@ -72,7 +72,7 @@ Overrides random_cluster(Random& random) {
 
 TEST_CASE("in random clusters, doubling the named bottleneck raises the throughput") {
   int named = 0, only_listed = 0;
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 150; ++seed) {
     Random random(seed);
     const Overrides cluster = random_cluster(random);
     const Outcome outcome = outcome_of_story(with_slow_follower, cluster);
