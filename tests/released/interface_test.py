@@ -92,8 +92,11 @@ class Interface:
         program, *words = command.split()
         call = [self.build / program, *words]
         if program == "lockstep":
-            if words in (["plot"], ["reproduce"]):
+            if words in (["plot"], ["reproduce"], ["saturate"]):
                 call = [sys.executable, "-B", "-m", "plots", *words]
+            elif words[:1] in (["library"], ["mutants"]):
+                script = "mutants_examples" if words == ["mutants", "examples"] else words[0]
+                call = [sys.executable, "-B", ROOT / f"tools/{script}.py"]
             elif words in ([], ["test"], ["package"]) or (ROOT / "tools" / f"{'/'.join(words)}.py").exists():
                 call = [ROOT / "lockstep", *words]
         done = subprocess.run([*call, "--help"], cwd=ROOT, env=environment(), capture_output=True, text=True)
@@ -103,6 +106,8 @@ class Interface:
         parent, _, word = name.rpartition(" ")
         if parent in ("lockstep", "lockstep test"):
             return has_word(self.help(parent), f"./{name}") or (parent == "lockstep" and name in self.help(name))
+        if parent == "lockstep library":
+            return re.search(rf"^library {word} ", source("tools/subcommands.txt"), re.M)
         return name in self.help(name) or (parent and re.search(rf"^  {word}\s", self.help(parent), re.M))
 
     def flag(self, name):
@@ -148,7 +153,8 @@ class Interface:
         parent, _, member = path.rpartition(".")
         owner = pydoc.locate(parent)
         if not hasattr(owner, member):
-            return not (parameter or base) and member in getattr(owner, "__annotations__", {})
+            declared = (getattr(one, "__annotations__", {}) for one in getattr(owner, "__mro__", [owner]))
+            return not (parameter or base) and any(member in names for names in declared)
         if base:
             return base in (one.__name__ for one in getattr(owner, member).__mro__)
         if not parameter:
@@ -163,7 +169,7 @@ class Interface:
         module = name.partition(".")[0]
         files = {f"{module}.py", f"{module}/__init__.py", name.replace(".", "/") + ".py"}
         is_packed = files & set(zipfile.ZipFile(self.wheel).namelist())
-        return is_packed and (name == module or self.python(name))
+        return is_packed and (name == module or pydoc.locate(name) or self.python(name))
 
     def go(self, name):
         return name not in self.missing_in_go
