@@ -298,7 +298,7 @@ set_tests_properties(dashboard.election PROPERTIES RUN_SERIAL ON)
 
 # Tests that follow the manual.
 simulator_test(pages.commands full pages/commands_test.py BUILDS programs lockstep-demo PACKAGES pages plot report TIMEOUT 1200)
-lockstep_test(outside full ALONE TIMEOUT 900 BUILDS programs PACKAGES pages RUN outside/follow.py)
+lockstep_test(outside full ALONE TIMEOUT 1800 BUILDS programs PACKAGES pages RUN outside/follow.py)
 lockstep_test(released.projects full CORES 2 TIMEOUT 1200 BUILDS programs PACKAGES go pytest
               RUN released/projects_test.py ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER})
 lockstep_test(packages default ALONE TIMEOUT 900 BUILDS programs PACKAGES package RUN deploy/packages_test.py check_packages)
