@@ -106,7 +106,7 @@ TEST_CASE("an author's check marks the notices that it names, and nothing else")
   CHECK(marks_for({{NodeId(2), "decided", 0}, {NodeId(1), "decided", 2}}) ==
         "1 Emits decided{value=7}. 6 Emits decided{value=5}. The check fails after this step. ");
   const std::string lacks =
-      "6 The check fails after this step. The trace lacks a notice that the check names.";
+      "6 The check fails after this step. The trace lacks a notice that the check names. ";
   CHECK(marks_for({{NodeId(1), "decided", 3}}) == lacks);
   lines.erase(lines.begin() + 3);
   CHECK(marks_for({{NodeId(1), "decided", 0}}) == lacks);
