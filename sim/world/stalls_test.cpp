@@ -14,13 +14,14 @@ using StallResult = HistoryOperation::Outcome;
 
 Instant at_ms(std::int64_t count) { return Instant() + milliseconds(count); }
 
-HistoryOperation timed_operation(const char* verb, std::int64_t from, std::int64_t until, bool ok) {
+HistoryOperation timed_operation(const char* verb, std::int64_t from, std::int64_t until,
+                                 bool succeeds) {
   HistoryOperation operation;
   operation.verb = verb;
   operation.invoked = at_ms(from);
   operation.returned = at_ms(until);
-  operation.outcome = ok ? StallResult::ok : StallResult::unknown;
-  operation.reason = ok ? "" : "timed_out";
+  operation.outcome = succeeds ? StallResult::ok : StallResult::unknown;
+  operation.reason = succeeds ? "" : "timed_out";
   return operation;
 }
 
