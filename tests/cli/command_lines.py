@@ -19,7 +19,7 @@ LOCKSTEP = [
         **SCENARIO, "--out": One("x"), "--on": One("simulator", "moon"), "--trace": SWITCH,
         "--trace-steps": One("10", "-1", "x"), "--shiviz-events": One("10", "-1"), "--json": SWITCH,
         "--quiet": SWITCH, "--twice": SWITCH, "--no-write": SWITCH, "--ssh": One("ssh"),
-        "--node": One("generic", "moon", ""), "--break-at": One("5", "x")}),
+        "--node": One("generic", "moon", ""), "--break-at": One("5", "x"), "--strict": SWITCH}),
     ("validate", "STORY STORY", {}),
     ("list", "scenarios", {}),
     ("show", "STORY", SCENARIO),
@@ -28,7 +28,7 @@ LOCKSTEP = [
         "--shards": One("5", "0", "1000001"), "--out": One("x"), "--engine": One("local", "steam"),
         "--sshlogin": One("8/n1,:"), "--sshloginfile": One("x"),
         "--slurm-option": Many("--partition=long"), "--no-wait": SWITCH, "--status": SWITCH,
-        "--json": SWITCH, "--afresh": SWITCH, "--quiet": SWITCH}),
+        "--json": SWITCH, "--afresh": SWITCH, "--quiet": SWITCH, "--strict": SWITCH}),
     ("merge", "x y", {"--out": One("x")}),
     ("twins", "x", {"--set": Many("a=1"), "--print": One("5"), "--json": SWITCH}),
     ("compare", "x y", {"--json": SWITCH}),
@@ -37,14 +37,14 @@ LOCKSTEP = [
         "--byzzfuzz": One("1,0,8"), "--budget": One("none", "more"), "--out": One("x"),
         "--twice": One("5", "101", "-1"), "--stop-at": One("3", "-1"), "--patience": PATIENCE, "--print": One("5", "x"),
         "--no-write": SWITCH, "--json": SWITCH, "--set": Many("a=1"), "--ignore": Many("x"), "--junit": One("x"),
-        "--without": Many("losses")}),
+        "--without": Many("losses"), "--strict": SWITCH}),
     ("shrink", "x", {
         "--out": One("x"), "--rule": One("log matching"), "--seconds": PATIENCE, "--jobs": JOBS,
         "--patience": PATIENCE, "--json": SWITCH}),
     ("explore", "x", {
         "--seed": One("5", "x"), "--set": Many("a=1"), "--seconds": One("5", "0"), "--memory": One("5", "0"),
         "--jobs": JOBS, "--all": SWITCH, "--depth-first": SWITCH, "--recompute": SWITCH, "--out": One("x"),
-        "--json": SWITCH}),
+        "--json": SWITCH, "--strict": SWITCH}),
     ("debug", "x", {**SCENARIO, "--port": One("8080", "65536", "-1"), "--out": One("x")}),
     ("replay", "x", {
         "--until": One("5 s"), "--fabric": One("simgrid", "pigeons"), "--run": One("5", "-1"),
@@ -54,7 +54,7 @@ LOCKSTEP = [
     ("lin", "x y", {
         "--model": One("mutex", "fashion"), "--format": One("jepsen", "paper"), "--start": One("nil"),
         "--consistency-models": One("serializable", "x"),
-        "--steps": One("10", "-1"), "--json": SWITCH, "--html": One("x")}),
+        "--steps": One("10", "-1"), "--json": SWITCH, "--html": One("x"), "--strict": SWITCH}),
     ("stats", "x y", {
         "--column": Many("x"), "--by": Many("a,b"), "--window": One("1 s", "5", "0 s"), **BOOTSTRAP,
         "--json": SWITCH}),
@@ -67,7 +67,7 @@ LOCKSTEP = [
         "--nemesis": One("kill,pause", "kill,x"), "--consistency-models": One("serializable", "x"),
         "--availability": One("total", "2"), "--concurrency": One("2n"), "--out": One("x"),
         "--fault": Many("{}"), "--set": Many("nodes=3"), "--nodes": One("n1,n2", ","), "--node": Many("n1"),
-        "--operations": One("read,write", "x"), "--preempt": One("0.5", "2"),
+        "--operations": One("read,write", "x"), "--preempt": One("0.5", "2"), "--repeat": One("0.5", "2"),
         **dict.fromkeys(["--rate", "--latency", "--seed"], One("0", "x", "-1")),
         **dict.fromkeys(["--node-count", "--time-limit", "--nemesis-interval", "--key-count", "--max-txn-length",
                          "--max-writes-per-key", "--test-count", "--timeout", "--cpu-limit", "--message-limit"],
@@ -92,7 +92,7 @@ LOCKSTEP = [
 PROCESSES = [
     ("run", "x", {"--seed": One("5", "x"), "--set": Many("nodes=3"), "--out": One("x"),
                "--lockstepd": One("x"), "--shiviz-events": One("5", "x"), "--json": SWITCH,
-               "--quiet": SWITCH, "--trace-steps": One("10", "x")}),
+               "--quiet": SWITCH, "--strict": SWITCH, "--trace-steps": One("10", "x")}),
 ]
 BENCH_NODE = [
     ("", "", {"--json": SWITCH, "--runs": One("5", "0", "100"), "--seconds": One("5", "0", "601"),

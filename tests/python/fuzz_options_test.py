@@ -156,7 +156,7 @@ class Options(Project):
         self.fuzz("--junit", "ci/r.xml", "--set", "config.broken=early", code=1)
         self.assertEqual(self.junit(), {"campaign": "failure", "early rule": "failure"})
         self.lockstep("fuzz", "raft", "--junit", "ci/r.xml", "--stop-at", "0", code=2)
-        self.assertEqual(self.junit(), {"campaign": "error"})
+        self.assertEqual(self.junit(), {"campaign": "error", "recovery": "skipped"})
 
 
 if __name__ == "__main__":
