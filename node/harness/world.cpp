@@ -11,6 +11,7 @@
 #include "sim/base/process/programs.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/figures.hpp"
+#include "sim/scenario/formats.hpp"
 #include "sim/world/declared_checks.hpp"
 #include "sim/world/evidence.hpp"
 #include "sim/world/ignored_violations.hpp"

@@ -216,7 +216,8 @@ class Capacity(Project):
 
     def test_a_closed_loop_without_latency_is_refused_or_ends_and_is_no_storm(self) -> None:
         keys = {"protocol": str(ROOT / "docs/examples/abd.py"), "nodes": 5, "network": {"latency": "0 s"}}
-        self.assertIn("never advances the clock", self.simulate(**keys | {"nodes": 1}, workload={"clients": 1}, code=65))
+        self.assertIn("never advances the clock",
+                      self.simulate(**keys | {"nodes": 1}, workload={"clients": 1}, code=65))
         self.simulate(**keys, workload={"clients": 1, "operations": 6000})
 
     def test_a_crash_loses_the_unsent_messages_and_later_ones_do_not_wait_for_them(self) -> None:

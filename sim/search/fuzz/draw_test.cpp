@@ -26,7 +26,7 @@ std::string digest_of_first(const char* protocol, std::uint64_t count) {
 }
 
 TEST_CASE("a seed gives the same scenario in every build") {
-  CHECK(digest_of_first("raft", 200) == "d57e182bb32ae9cb");
+  CHECK(digest_of_first("raft", 200) == "8b98fa4f90ab2e8e");
   CHECK(digest_of_first("bully", 200) == "f3eaa2dfede72b2d");
 }
 

@@ -53,12 +53,12 @@ Folded fold(const std::string& protocol) {
 
 TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
   const std::map<std::string, Folded> expected{
-      {"raft", {"d57e182bb32ae9cb", "33e0a3ecf97b9645", "70b54d1f92029ea4", "72e990976f73b08a"}},
+      {"raft", {"8b98fa4f90ab2e8e", "33e0a3ecf97b9645", "406cec4086965185", "72e990976f73b08a"}},
       {"bully", {"f3eaa2dfede72b2d", "0a5b58956c83303c", "2585aefaa0cbb6d8", "b66704a599aed6c0"}},
       {"advanced_bully",
-       {"ae7411e722667ff5", "42689e970eb58f3b", "5b3969ec080a85fb", "4ee33cc931c1e33a"}},
-      {"lamport", {"d6114acad0303fb8", "e34596ee1259a5f5", "6c80b621466b22cb", "1e85a0a7215860b6"}},
-      {"flood", {"ff811b950e165032", "a705e37edcd386c3", "1ea624bc872b5248", "f2b642b64929a1b5"}},
+       {"137caf6d414c4971", "42689e970eb58f3b", "d70e3b7a406b1f2c", "4ee33cc931c1e33a"}},
+      {"lamport", {"c114f3de75238a4c", "e34596ee1259a5f5", "43a096e42411aa7f", "1e85a0a7215860b6"}},
+      {"flood", {"0417a02e70ded8d2", "a705e37edcd386c3", "1ea624bc872b5248", "f2b642b64929a1b5"}},
   };
   for (const auto& entry : expected) {
     const auto& [protocol, digests] = entry;

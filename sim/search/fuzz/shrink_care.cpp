@@ -14,6 +14,7 @@ namespace {
 void claim_what_is_owed(Json& scenario, Json like) {
   try {
     like["duration"] = "1000 h";
+    like["until"]["recovered_for"] = "1 s";  // otherwise the history would be refused as too long
     const Scenario parsed = parse_scenario("shrunk", like.dump());
     const auto owed = owed_within(parsed);
     if (!owed) return;
