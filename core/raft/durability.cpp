@@ -3,11 +3,10 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "core/base/disk_watch.hpp"
 
 namespace lockstep::raft {
 namespace {
-
-constexpr std::uint64_t bytes_in_a_millisecond = 16 * 1024;  // of a slow disk that is well
 
 bool same_promise(const Owed& a, const Owed& b) {
   const auto* one = std::get_if<AppendAccepted>(&a.answer);
@@ -21,8 +20,7 @@ void Durability::wrote(Instant now, LogIndex last, bool vote, std::uint64_t byte
   ++written_;
   if (vote) vote_ = written_;
   bytes_ += bytes;
-  const Duration takes = milliseconds(static_cast<std::int64_t>(bytes_ / bytes_in_a_millisecond));
-  writes_.push_back({written_, last, now + takes, bytes});
+  writes_.push_back({written_, last, now + time_to_write(bytes_), bytes});
 }
 
 std::optional<Instant> Durability::waits_since() const {
