@@ -129,15 +129,10 @@ def with_rule(schema: str, name: str) -> str:
 
 
 def with_tables(page: str, name: str) -> str:
-    """The page of scenario files with the words of one more protocol."""
-    config = (f"### `{name}`\n\nThe `config` keys are `heartbeat`, `answer_timeout` and `leader_timeout`; see\n"
-              f"[{name}.md]({name}.md). The protocol takes no `setup`.\n\n")
-    page = page.replace("\n## Per-node settings\n", f"\n{config}## Per-node settings\n", 1)
-    page = re.sub(r"\| all except (?=.*\(no durable state\))", f"| all except `{name}`, ", page, count=1)
-    rules = "`no lower leader`, `greatest leads`, `recovery`, `internal check`, `machine failure`, `message storm`"
-    rows = [f"| `{name}` | `leader_changed` |\n", f"| `{name}` | {rules} |\n"]
-    tables = re.compile(r"(^\| `bully` \| .*\n(?:\|.*\n)*)", re.MULTILINE)
-    return tables.sub(lambda table: table[1] + (rows.pop(0) if rows else ""), page)
+    """The page of scenario files with a link to the page of one more protocol, which has no durable state."""
+    last_row = "| Your own, in "
+    page = page.replace(last_row, f"| [{name}](../protocols/{name}.md) | `{name}` |\n{last_row}", 1)
+    return re.sub(r"\| all except (?=.*\(no durable state\))", f"| all except `{name}`, ", page, count=1)
 
 
 def with_story(page: str, name: str) -> str:
@@ -202,7 +197,7 @@ def make_inside(name: str) -> str:
     listed = ", ".join(str(path.relative_to(ROOT)) for path in LISTS)
     return (f"made:\n{made}\nlisted in {listed}\n"
             f"run it:  ./lockstep run scenarios/{name}/first.json\n"
-            f"read:    docs/reference/{name}.md, docs/tutorials/add_a_protocol.md")
+            f"read:    docs/protocols/{name}.md, docs/tutorials/add_a_protocol.md")
 
 
 def refuse_used_folder(folder: Path) -> None:

@@ -138,7 +138,7 @@ class Api final : public Streams {
   template <class Hosted>
   void hand_to(void (*handler)(Hosted&, Exchange&), Exchange& exchange);
 
-  // api_kv.cpp
+  // kv_handlers.cpp
   [[nodiscard]] bool go_elsewhere(const Exchange& exchange) const;
   [[nodiscard]] bool is_removed(const Exchange& exchange) const;  // and has said so
   [[nodiscard]] bool lacks_room() const;
@@ -163,7 +163,7 @@ class Api final : public Streams {
   void submit(kv::Operation&& operation, Gateway::Done done);
   void read_here(const net::HttpAnswer& answer, std::function<net::HttpResponse()> show);
 
-  // api_batch.cpp
+  // batch_handlers.cpp
   struct Batch;
   void check_batch(const std::shared_ptr<Batch>& batch);
   // Moves the next operation from the request to the batch, or returns why the batch is refused.
@@ -173,20 +173,20 @@ class Api final : public Streams {
   [[nodiscard]] bool pauses(const std::shared_ptr<Batch>& batch,
                             void (Api::*resume)(const std::shared_ptr<Batch>&));
 
-  // api_rpc.cpp
+  // rpc_handlers.cpp
   void ask_encoded(NodeId at, kv::Request request, kv::Plain plain, const net::HttpAnswer& answer);
 
-  // api_leases.cpp
+  // leases_handlers.cpp
   void try_lock(const kv::Authorized& wish, Instant until, const net::HttpAnswer& answer);
 
-  // api_guarded.cpp. The first three have answered where it cannot go on.
+  // guarded_handlers.cpp. The first three have answered where it cannot go on.
   [[nodiscard]] bool may_guard(const Exchange& exchange, const std::string& key, bool writes) const;
   [[nodiscard]] bool lacks_level(const Exchange& exchange) const;
   [[nodiscard]] ElectionService* election_for(const Exchange& exchange) const;
   void show_guarded(const Exchange& exchange, std::function<net::HttpResponse()> show);
   void run_guarded(kv::Guard guard, const net::HttpAnswer& answer);
 
-  // api_groups.cpp
+  // groups_handlers.cpp
   [[nodiscard]] bool lacks_map(const Exchange& exchange);
   void shard_cluster(const Json& asked, const Exchange& exchange);
   void hand_groups_over(const Exchange& exchange);
@@ -204,19 +204,19 @@ class Api final : public Streams {
   void unless_replicas_stay(std::vector<NodeId> leaving, const net::HttpAnswer& answer,
                             std::function<void()> then);
 
-  // api_keys.cpp
+  // keys_handlers.cpp
   void open_watch(const WatchRequest& first, kv::TokenId by, bool is_websocket,
                   const net::HttpAnswer& answer);
 
-  // api_login.cpp
+  // login_handlers.cpp
   void admit(Exchange& exchange);
 
-  // api_status.cpp
+  // status_handlers.cpp
   [[nodiscard]] bool is_left_behind() const;
   [[nodiscard]] std::string rates_json();
   void tick();
 
-  // api_pings.cpp
+  // pings_handlers.cpp
   void ping_everybody();
   [[nodiscard]] double round_trip_ms(NodeId peer) const;
 

@@ -1,4 +1,4 @@
-// Api, guarded values: what only the elected leader writes (docs/explanation/fencing.md).
+// Api, guarded values: what only the elected leader writes (docs/protocols/fencing.md).
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // What an operator chooses about the advanced Bully election of a node
-// (docs/explanation/election.md).
+// (docs/protocols/election.md).
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What an operator chooses about the files that a node shares (docs/explanation/files.md).
+// What an operator chooses about the files that a node shares (docs/protocols/file_sharing.md).
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// What an operator chooses about the message log of a node (docs/explanation/messages.md).
+// What an operator chooses about the message log of a node (docs/protocols/message_log.md).
 #pragma once
 
 #include "core/lamport/config.hpp"

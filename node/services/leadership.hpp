@@ -1,5 +1,5 @@
 // Leadership: joins this member's election to its store and its message log, by the rules of
-// core/leadership, and tells who leads what (docs/explanation/fencing.md).
+// core/leadership, and tells who leads what (docs/protocols/fencing.md).
 #pragma once
 
 #include <optional>

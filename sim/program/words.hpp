@@ -1,6 +1,6 @@
-// The words of the program. The code of a word lies in the file of its name: run/validate.cpp,
-// sweep/merge.cpp; of `bench X` in bench/X.cpp. A line that means nothing is refused with
-// command_line::BadUsage; what else goes wrong has its exit code in program.cpp.
+// The subcommands of the program. Each is in the file of its name, such as scenarios/validate.cpp,
+// sweep/merge.cpp or bench/fuzz.cpp. An invalid command line is refused with
+// command_line::BadUsage; every other failure has its exit code in program.cpp.
 #pragma once
 
 #include "support/command_line/word.hpp"

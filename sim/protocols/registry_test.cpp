@@ -64,18 +64,17 @@ TEST_CASE("the schema knows each protocol with its witnesses and rules, and no o
 }
 
 TEST_CASE(
-    "the page of scenario files, or one of its own, names each protocol, and its verbs, witnesses "
+    "the pages of scenario files and of protocols name each protocol, and its verbs, witnesses "
     "and rules") {
+  std::string pages = text_of("docs/reference/scenarios.md");
+  for (const auto& page : std::filesystem::directory_iterator("docs/protocols")) {
+    pages += text_of(page.path().c_str());
+  }
+  for (char& c : pages) c = c == '\n' ? ' ' : c;  // a rule may be broken between two lines
+  const auto stands = [&](const std::string& word) {
+    return pages.find("`" + word + "`") != std::string::npos;
+  };
   for (const Protocol& protocol : protocols()) {
-    std::string page = text_of("docs/reference/scenarios.md");
-    for (const char* ending : {".md", "_simulated.md"}) {
-      const std::string own = "docs/reference/" + protocol.format.name + ending;
-      if (std::filesystem::exists(own)) page += text_of(own.c_str());
-    }
-    for (char& c : page) c = c == '\n' ? ' ' : c;  // a rule may be broken between two lines
-    const auto stands = [&](const std::string& word) {
-      return page.find("`" + word + "`") != std::string::npos;
-    };
     CHECK_MESSAGE(stands(protocol.format.name), protocol.format.name);
     for (const auto* words :
          {&protocol.format.verbs, &protocol.format.witnesses, &protocol.format.rules}) {

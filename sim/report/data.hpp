@@ -1,6 +1,6 @@
 // The data of a report as JSON, safe inside a <script> element: columns of numbers, texts by their
 // place in "strings", processes by their row (nodes first, then clients), times in nanoseconds.
-// Columns named in `deltas` hold differences from the entry before. sim/report/js/data.js reads it.
+// Columns named in `deltas` hold differences from the entry before. js/10_data.js reads it.
 #pragma once
 
 #include <string>

@@ -29,7 +29,7 @@ SKIPPED = 77
 PAGE_SECONDS = 600
 FOLLOWED_ELSEWHERE = ("docs/tutorials/add_a_protocol.md", "docs/how-to/operate.md", "docs/how-to/install.md",
                       "docs/reference/built_in_protocols.md", "docs/tutorials/python_protocol.md",
-                      "docs/tutorials/replicated_register.md")
+                      "docs/tutorials/replicated_register.md", "docs/how-to/upgrade.md")
 # Words of ./lockstep that are none of the program.
 OTHER_WORDS = ("demo", "test", "plot", "reproduce", "study", "mutants", "new", "install", "package", "node", "ctl",
                "agenda", "serve", "saturate", "library")

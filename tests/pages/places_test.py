@@ -89,27 +89,31 @@ def words_of(schema, definitions):
     return set(schema.get("enum", [])).union(*(words_of(part, definitions) for part in parts))
 
 
+def code_in_rows(page, first_cell):
+    """The code in the second cell of the table rows whose first cell satisfies `first_cell`."""
+    rows = [line[2:].split(" | ") for _, line in Page(page).prose if line.startswith("| ")]
+    return {word for cells in rows if first_cell(cells[0]) for word in re.findall(r"`([^`]+)`", cells[1])}
+
+
 def check_claims(checks):
-    """Witnesses and rules on the page of scenarios are those of the schema, protocol by protocol."""
+    """The coverage conditions and invariants on each protocol's page are those of the schema."""
     schema = json.loads((ROOT / "scenarios/scenario.schema.json").read_text(encoding="utf-8"))
-    rows = [line.split(" | ") for _, line in Page("docs/reference/scenarios.md").prose if re.match(r"\| (`|all)", line)]
+    reference = "docs/reference/scenarios.md"
+    listed = re.findall(r"\]\(\.\./(protocols/\w+\.md)[^|]*\| `(\w+)` \|$", (ROOT / reference).read_text("utf-8"), re.M)
+    pages = {protocol: f"docs/{page}" for page, protocol in listed}
     for branch in schema["allOf"]:
         protocol = branch["if"]["properties"]["protocol"].get("const")
         expect = branch["then"]["properties"].get("expect", {}).get("properties")
-        # They have the words of their parts, or a page of their own.
-        if not expect or protocol in ("raft_and_flood", "one_leader", "store", "groups", "pbft",
-                                      "hotstuff", "fast_bft"):
+        if not expect or not checks.that(protocol in pages, f"{reference}: links the page of {protocol}"):
             continue
-        for key in ("sometimes", "violates"):
-            allowed = words_of(expect[key], schema["definitions"])
-            shown = set()
-            for cells in rows:
-                words = set(re.findall(r"`([^`]+)`", re.sub(r"\([^)]*\)", "", cells[1])))
-                everybody = key == "sometimes" and cells[0].startswith("| all") and f"`{protocol}`" not in cells[0]
-                if everybody or cells[0] == f"| `{protocol}`" and words & allowed:
-                    shown |= words
-            shown.discard("recovers_within")
-            checks.equal(shown, allowed, f"docs/reference/scenarios.md: what {key} may name of {protocol}")
+        # They have the names of their parts, or explain each name in a row of its own.
+        if protocol in ("raft_and_flood", "one_leader", "store", "groups", "pbft", "hotstuff", "fast_bft"):
+            continue
+        shared = code_in_rows(reference, lambda cell, own=f"`{protocol}`": cell.startswith("all ") and own not in cell)
+        for key, more in (("sometimes", shared), ("violates", set())):
+            checks.equal(code_in_rows(pages[protocol], f"`{key}`".__eq__) | more,
+                         words_of(expect[key], schema["definitions"]),
+                         f"{pages[protocol]}: what {key} may name of {protocol}")
 
 
 def check_stories(checks):

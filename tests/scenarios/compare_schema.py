@@ -8,7 +8,7 @@ broken/          both refuse; the first line, "// expect: TEXT", is in the progr
 broken_meaning/  the schema accepts and the program refuses: rules over several keys, values too
                  large and the like
 and the stories in scenarios/ are accepted by both. Every key and word of the schema stands in
-docs/reference/scenarios.md or assertions.md. Exit 0 when all agree, 77 (skipped) without python3-jsonschema.
+docs/reference/scenarios.md or a related page. Exit 0 when all agree, 77 (skipped) without python3-jsonschema.
 """
 
 import json
@@ -100,10 +100,9 @@ def words_of(schema):
 
 
 def undocumented(schema):
-    pages = (PAGE, PAGE.with_name("assertions.md"), PAGE.with_name("groups_simulated.md"),
-             PAGE.with_name("exploration.md"), PAGE.with_name("byzantine.md"), PAGE.with_name("pbft.md"),
-             PAGE.with_name("hotstuff.md"), PAGE.with_name("fast_bft.md"),
-             PAGE.parent.parent / "how-to/search_byzantine.md")
+    docs = PAGE.parent.parent
+    pages = (PAGE, PAGE.with_name("assertions.md"), PAGE.with_name("exploration.md"), PAGE.with_name("byzantine.md"),
+             docs / "how-to/search_byzantine.md", *docs.glob("protocols/*.md"))
     text = "".join(page.read_text(encoding="utf-8") for page in pages)
     code = re.findall(r"`[^`]*`", text.replace("\n", " "))
     known = set(span.strip("`") for span in code) | set(re.findall(r"\w+", " ".join(code)))

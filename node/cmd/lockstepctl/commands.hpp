@@ -21,7 +21,7 @@ struct Common {
   Duration timeout = seconds(5);  // of an operation, and of looking for servers
 };
 
-// Of an election (docs/explanation/election.md).
+// Of an election (docs/protocols/election.md).
 int election_status(const Common& common);
 int election_events(const Common& common);
 int election_start(const Common& common, const std::string& target);  // an id or HOST:PORT
@@ -34,7 +34,7 @@ int election_guarded(const Common& common, const std::string& prefix);
 int election_vitals(const Common& common, const std::string& target,
                     const std::vector<std::string>& vitals);
 
-// Of shared files (docs/explanation/files.md), each at one member.
+// Of shared files (docs/protocols/file_sharing.md), each at one member.
 struct FilesWords {
   std::uint32_t at = 0;  // its id; 0: the first of --servers that answers
   std::string text;      // a name, or words
@@ -50,7 +50,7 @@ int files_search(const Common& common, const FilesWords& words);
 // Until the file is there; shows how it comes where stderr is a terminal.
 int files_fetch(const Common& common, const FilesWords& words);
 
-// Of the message log (docs/explanation/messages.md).
+// Of the message log (docs/protocols/message_log.md).
 // Through one member after another until `timeout`, under one name: once.
 int messages_post(const Common& common, const std::string& text);
 // `after`: "TIME.NODE"; empty: from the first.

@@ -9,7 +9,7 @@
 
 namespace lockstep::agenda {
 
-// people_calls.cpp
+// people_handlers.cpp
 void enrol(const SharedContext& context);
 void list_people(const SharedContext& context);
 void set_password(const SharedContext& context);
@@ -26,11 +26,11 @@ void nest_team(const SharedContext& context);
 void set_addresses(const SharedContext& context);
 void dissolve_team(const SharedContext& context);
 
-// removal_calls.cpp
+// removal_handlers.cpp
 void remove_person(const SharedContext& context);
 void remove_room(const SharedContext& context);
 
-// event_calls.cpp
+// event_handlers.cpp
 void list_events(const SharedContext& context);
 void make_event(const SharedContext& context);
 void show_event(const SharedContext& context);
@@ -41,7 +41,7 @@ void show_busy(const SharedContext& context);
 void show_notices(const SharedContext& context);
 void renew(const SharedContext& context);
 
-// file_calls.cpp
+// file_handlers.cpp
 void export_calendar(const SharedContext& context);
 void import_calendar(const SharedContext& context);
 // Reads the request's file and runs `work`, both in the background.
@@ -49,7 +49,7 @@ using UploadWork = std::function<Background::Step(const Calendar&, std::vector<U
 void work_on_uploads(const SharedContext& context, const UploadWork& work);
 inline constexpr const char* ical_type = "text/calendar; charset=utf-8";
 
-// dav_calls.cpp
+// dav_handlers.cpp
 void serve_dav(const SharedContext& context);
 
 // What follows "Bearer" or "Basic" in its Authorization; empty: it has another one, or none.

@@ -1,4 +1,4 @@
-// ElectionService: the election beside the store (docs/explanation/election.md).
+// ElectionService: the election beside the store (docs/protocols/election.md).
 #pragma once
 
 #include "core/raft/configuration.hpp"

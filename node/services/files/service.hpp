@@ -1,5 +1,5 @@
 // FilesService: the flooding search and the exchange of files beside the store
-// (docs/explanation/files.md).
+// (docs/protocols/file_sharing.md).
 #pragma once
 
 #include "node/services/files/api.hpp"

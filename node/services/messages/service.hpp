@@ -1,4 +1,4 @@
-// MessagesService: the message log beside the store (docs/explanation/messages.md).
+// MessagesService: the message log beside the store (docs/protocols/message_log.md).
 #pragma once
 
 #include "node/services/messages/api.hpp"

@@ -1,6 +1,6 @@
 // What a node of the advanced Bully election does, judged by what reached it and what it has on its
 // disk: the promises that a node keeps by itself. Those that hold between nodes are
-// advanced_bully_rules.hpp's.
+// in rules.hpp.
 //
 // Counts nothing with core/quorum and core/fencing, so that their mistakes are seen as well.
 #pragma once

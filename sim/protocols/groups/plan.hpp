@@ -1,5 +1,5 @@
 // Plan: what `config` and `setup` of a scenario with many groups say.
-// docs/reference/groups_simulated.md has the keys.
+// docs/protocols/sharded_raft_scenarios.md has the keys.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The scenario keys of PBFT (docs/reference/pbft.md).
+// The scenario keys of PBFT (docs/protocols/pbft.md).
 #pragma once
 
 #include <string_view>

@@ -3,7 +3,7 @@
 //
 // Each step costs O(1) and a share of what it changed: logs are followed through the records that
 // are persisted and compared by one fingerprint per prefix. A rule is reported once a server. The
-// rules themselves, each under its sentence, are in raft_rules.cpp.
+// rules themselves, each under its sentence, are in rules.cpp.
 #pragma once
 
 #include <algorithm>

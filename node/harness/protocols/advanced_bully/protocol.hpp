@@ -1,5 +1,5 @@
 // AdvancedBullyProtocol: the advanced Bully election that a cluster of lockstepd runs beside its
-// store (docs/explanation/election.md).
+// store (docs/protocols/election.md).
 //
 // A run makes its own keys. What the nodes measure of this machine, which may be busy with others,
 // is overridden: only the scenario says that a node is tired.

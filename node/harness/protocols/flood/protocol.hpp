@@ -1,5 +1,5 @@
 // FloodProtocol: the flooding search and the files that a cluster of lockstepd shares beside its
-// store (docs/explanation/files.md).
+// store (docs/protocols/file_sharing.md).
 //
 // The scenario's files lie in the shared folders before the nodes start, and its orders are calls
 // of their API. Nodes know one another, so the network is complete.
