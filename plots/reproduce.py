@@ -25,40 +25,30 @@ DIFFERENT = 1  # exit code: something is outside of its limit
 NOT_PASSED = (1, 2)  # exit codes of the program: violated, undecided
 HEAD = """# Simulation results compared with reference values
 
-This page compares Lockstep's simulator with published results and with formulas. `./lockstep reproduce` generates the
-page, so manual edits are overwritten.
-
-A reference value is a published result, a value computed from a formula or by graph search, or a measurement. The
-table gives the origin for each comparison. No publication can be cited for the measurements of the "uncited deployment".
-
-| Comparison | Numbers | Origin of the reference values | Parameters fitted to the reference values |
-|---|---|---|---|
-| `raft_wan_elections` | 12 | Published in Ongaro's dissertation | None |
-| `raft_figure_16` | 12 | Published in the Raft paper | Shape and median of the disk latency |
-| `raft_split_votes` | 184 | Formula from Ongaro's dissertation | None |
-| `bully_messages` | 28 | Formulas | None |
-| `flood_reach` | 29 | Breadth-first search of a Gnutella crawl (14), formulas (15) | None |
-| `flood_strategies` | 22 | Formulas | None |
-| `lamport_hundred_messages` | 5 | Uncited deployment | Median and sigma of the network latency, client think time |
-| `lamport_leader_failure` | 3 | Uncited deployment | None; the region latencies come from the next row |
-| `lamport_regions` | 6 | Uncited deployment | Region latencies, which are the reference values, rounded |
-| `twins_violations` | 22 | Published in the Twins paper (11), counting (11) | None |
-| `twins_survival` | 4 | Counting | None |
-| `byzantine_costs` | 20 | Published in the Jolteon paper (2, each at four sizes), formulas (12) | None |
-| `leader_link` | 12 | Arithmetic | None |
-| `md1_queue` | 12 | Formula | None |
-| `processor_limits` | 9 | Measured on real processes by the command | None; the costs are measured at the smallest size |
-| `shaped_links` | 20 | Real processes in network namespaces, measured by the command | None |
-| `hotstuff_throughput` | 13 | Published in the HotStuff paper (12), and their mean error | Processor time for a vote, a proposal and a request |
+`./lockstep reproduce` generates this index and a page for each comparison, so manual edits are overwritten. A reference
+value is a published result, a value computed from a formula or by graph search, or a measurement. A *miss* is a number
+that differs from its reference value by more than its limit, and is printed in bold.
 
 Where parameters were fitted, agreement shows that the model can produce the reference values. It is not an independent
-confirmation of the model.
+confirmation of the model. The reference values, limits, assumptions and plot specs are in
+[plots/papers](../../plots/papers). In the CSV files, the column `published` holds the reference value, whatever its
+origin, and `ours` holds the simulated value.
 
-Each section starts with the command that generates it. The command runs a scenario, draws the plots and compares each
-number with its reference value. The limit is the largest difference that is accepted, and rows outside their limit are
-printed in bold. The reference values, limits and plot specs are in [plots/papers](../../plots/papers). In the linked
-CSV files, the column `published` holds the reference value, whatever its origin, and `ours` holds the simulated value.
+Times are approximate, for two cores. A comparison that is marked "on request" runs only if you name it.
 """
+UNCITED_HEAD = """## Demonstrations without a citable reference
+
+No publication can be cited for these measurements of a deployment, and some of them are inputs of the model. They are
+no evidence for the simulator, and are not counted above.
+"""
+COLUMNS = "| Comparison | Numbers | Misses | Origin of the reference values | Fitted parameters | Time |\n" \
+    "|---|--:|--:|---|---|---|"
+
+
+def default_data() -> pathlib.Path:
+    """Earlier releases read the data from a folder beside the checkout."""
+    inside, beside = ROOT / "data", ROOT.parent / "shared/data"
+    return beside if beside.exists() and not inside.exists() else inside
 
 
 def parser():
@@ -75,8 +65,9 @@ def parser():
                            "--no-caption)")
     made.add_argument("--sweeps", default=str(ROOT / "results/sweeps/paper"), metavar="FOLDER",
                       help="folder for the sweep tables (default: results/sweeps/paper)")
-    made.add_argument("--data", default=str(ROOT.parent / "shared/data"), metavar="FOLDER",
-                      help="folder with third-party graph data (default: ../shared/data next to the checkout)")
+    made.add_argument("--data", default=str(default_data()), metavar="FOLDER",
+                      help="folder with third-party graph data (default: data in the checkout, or ../shared/data "
+                      "if only that exists)")
     made.add_argument("--program", default=str(ROOT / "build/lockstep"), metavar="FILE",
                       help="simulator program to run (default: build/lockstep)")
     made.add_argument("--jobs", type=int, default=2, help="worker processes per sweep (default: 2)")
@@ -196,12 +187,12 @@ def signed(off):
 
 
 def section(name, paper, rows, remark=""):
-    """The part of the page of one reproduction."""
+    """The page of one reproduction."""
     shown = paper.shown(rows) if hasattr(paper, "shown") else rows
     outside = [row for row in rows if not row.within]
-    lines = [f"## {paper.TITLE}", "", f"- Command: `./lockstep reproduce {name}`", f"- Source: {paper.SOURCE}",
-             f"- Files: [scenario](../../{paper.SCENARIO}), [all rows]({name}/table.csv)", "", paper.SETUP, ""]
-    lines += [f"![{paper.TITLE}]({name}/{pathlib.Path(file).stem}.svg)" for file in figures_of(paper)]
+    lines = [f"# {paper.TITLE}", "", f"- Command: `./lockstep reproduce {name}`", f"- Source: {paper.SOURCE}",
+             f"- Files: [scenario](../../../{paper.SCENARIO}), [all rows](table.csv)", "", paper.SETUP, ""]
+    lines += [f"![{paper.TITLE}]({pathlib.Path(file).stem}.svg)" for file in figures_of(paper)]
     verdict = "all within their limits" if not outside else f"{len(outside)} outside of their limits"
     lines += ["", f"{len(rows)} numbers, {verdict}"
               + (". The table shows the largest difference in each group:" if shown is not rows else ":"),
@@ -226,14 +217,23 @@ def write_table(path, rows):
                             for v in dataclasses.astuple(row)] + ["yes" if row.within else "no"])
 
 
-def write_page(out):
-    """The page of all that was reproduced, in the order of papers.NAMES."""
-    parts = []
+def index(out: pathlib.Path) -> str:
+    """The list of everything that was reproduced into this folder, in the order of papers.NAMES."""
+    cited: list[str] = []
+    uncited: list[str] = []
+    total = 0
     for name in papers.NAMES:
-        part = out / name / "section.md"
-        if part.is_file():
-            parts.append(part.read_text(encoding="utf-8"))
-    (out / "README.md").write_text("\n".join([HEAD, *parts]), encoding="utf-8")
+        if not (out / name / "section.md").is_file():
+            continue
+        with open(out / name / "table.csv", newline="", encoding="utf-8") as file:
+            within = [row["within"] == "yes" for row in csv.DictReader(file)]
+        entry = papers.INDEX[name]
+        total += len(within) if entry.is_cited else 0
+        (cited if entry.is_cited else uncited).append(
+            f"| [{name}]({name}/section.md): {entry.subject} | {len(within)} | {within.count(False)} | {entry.origin} "
+            f"| {entry.fitted} | {entry.time} |")
+    lines = [HEAD, f"## Comparisons with {total} reference values\n", COLUMNS, *cited]
+    return "\n".join(lines + (["", UNCITED_HEAD, COLUMNS, *uncited] if uncited else [])) + "\n"
 
 
 def opened(folders: dict[str, Any]) -> dict[str, Any]:
@@ -284,7 +284,7 @@ def reproduce(name, options):
         draw(name, figures(paper, folders), out / name, options)
         write_table(out / name / "table.csv", rows)
         (out / name / "section.md").write_text(section(name, paper, rows, remark), encoding="utf-8")
-        write_page(out)
+        (out / "README.md").write_text(index(out), encoding="utf-8")
     except OSError as error:
         raise CannotWrite(f"{error.filename or out}: cannot be written: {why(error)}; "
                           "name another place with --out") from None

@@ -30,7 +30,14 @@ real clients reach the nodes through pipes. `network.quantum` is 64 KiB, because
 for computing are left out.
 
 No parameter was fitted, but the model was corrected with knowledge of the first twelve cases. The cases marked
-"held out" played no part in its design, and run only with 48 clients."""
+"held out" played no part in its design, and run only with 48 clients.
+
+The table has one run, but real throughput varies. In two runs on an AMD EPYC, the first twelve cases were within 9 %,
+and six held-out cases within 5 %. The two cases with nine nodes were within 12 % in one run, and **17 % off, which is
+outside the limit,** in the other.
+
+HotStuff's throughput also depends on TCP's congestion control. With CUBIC in place of BBR, selected with
+`ip route … congctl`, real HotStuff was between 26 % slower and 8 % faster in eight cases of two runs each."""
 SCENARIO = "scenarios/mixed/paper_shaped_links.json"
 FIGURES = ()
 ON_REQUEST = "needs root and takes seven minutes"

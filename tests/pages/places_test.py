@@ -137,9 +137,8 @@ def main():
     checks = Checks()
     files = tracked()
     folders = {name.split("/")[0] for name in files if "/" in name}
-    # Parts of another page, and the pages of a protocol that is yet to be made.
-    parts = re.compile(r"results/paper/.+/|tools/new/")
-    pages = {name: Page(name) for name in files if name.endswith(".md") and not parts.match(name)}
+    # The templates are pages of a protocol that is yet to be made.
+    pages = {name: Page(name) for name in files if name.endswith(".md") and not name.startswith("tools/new/")}
     for page in pages.values():
         check_links(checks, page, pages)
         check_paths(checks, page, folders)

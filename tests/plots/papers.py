@@ -20,6 +20,10 @@ def reproduced(scratch, program, *words):
                 command="reproduce")
 
 
+def page_of(scratch, name):
+    return (scratch / "paper" / name / "section.md").read_text()
+
+
 def check_page(checks, scratch, program):
     answer = reproduced(scratch, program, "bully_messages")
     checks.equal(answer.code, 0, "Bully's messages are on the formula", answer)
@@ -31,16 +35,17 @@ def check_page(checks, scratch, program):
     for figure in ("bully_messages", "bully_time"):
         for suffix in ("svg", "csv", "cmd"):
             checks.that(f"{figure}.{suffix}" in files, f"{figure}.{suffix} is there")
-    alone = (scratch / "paper/README.md").read_text()
-    checks.equal(alone.count("\n## "), 1, "the page has what was reproduced")
-    # A look at another one with few runs: the page keeps what it had, and tells what is off.
+    alone = page_of(scratch, "bully_messages")
+    checks.equal((scratch / "paper/README.md").read_text().count("/section.md)"), 1, "the index has what was reproduced")
+    # A look at another one with few runs: the index keeps what it had, and the page tells what is off.
     answer = reproduced(scratch, program, "raft_wan_elections", "--repeat", 3)
-    page = (scratch / "paper/README.md").read_text()
+    page, index = page_of(scratch, "raft_wan_elections"), (scratch / "paper/README.md").read_text()
     checks.equal(answer.code, 1, "three runs are not the published numbers", answer)
     checks.that(": reference " in answer.out and ", simulated " in answer.out and "| **0 down" in page,
                 "it says which", answer)
-    checks.that(page.endswith(alone[alone.index("## "):]) and page.count("\n## ") == 2,
-                "the other part of the page is as it was")
+    checks.that("with 40 reference values" in index and "| 28 | 0 |" in index and "| 12 | 0 |" not in index,
+                "the index counts the numbers and the misses", index)
+    checks.equal(page_of(scratch, "bully_messages"), alone, "the other page is as it was")
     checks.that(not [line for line in page.splitlines() if "](" in line and str(scratch) in line],
                 "the page names no path outside")
 
@@ -129,8 +134,9 @@ def check_committed(checks, scratch, program):
         misses = getattr(importlib.import_module(f"plots.papers.{name}"), "MISSES", ())
         checks.that(rows and {row["what"] for row in rows if row["within"] != "yes"} == set(misses),
                     f"{name}: all within their limits, except for the declared misses")
-        checks.that((folder / "section.md").read_text() in (ROOT / "results/paper/README.md").read_text(),
-                    f"{name}: its part of the page")
+    index = (ROOT / "results/paper/README.md").read_text()
+    checks.equal(index, reproduce.index(ROOT / "results/paper"), "the index is that of the tables")
+    checks.that("with 399 reference values" in index, "the uncited deployment is not counted")
 
 
 def naive_flood(neighbours, asker, ttl):
@@ -185,14 +191,14 @@ def check_flood_reach(checks, scratch, program):
     finally:
         papers.NAMES = names
     checks.that(answer.code == 0 and "flood_reach: left out" in answer.err, "of all it is left out", answer)
-    if not (ROOT.parent / "shared/data/p2p-Gnutella04.txt").is_file():
-        print("papers.check_flood_reach: skipped in part: no crawl of Gnutella beside the checkout")
+    if not (reproduce.default_data() / "p2p-Gnutella04.txt").is_file():
+        print("papers.check_flood_reach: skipped in part: no crawl of Gnutella in the folder data")
         return
     answer = reproduced(scratch, program, "flood_reach", "--repeat", 3)
     checks.equal(answer.code, 0, "every count is exact", answer)
     rows = rows_of(scratch / "paper/flood_reach/table.csv")
     checks.equal(sum(row["what"].startswith("Gnutella") for row in rows), 14, "peers and messages of seven TTLs")
-    page = (scratch / "paper/README.md").read_text()
+    page = page_of(scratch, "flood_reach")
     checks.that("84 % with 7" in page and str(scratch) not in page, "what is measured is told", page)
     table = tables.read_whole(next((scratch / "sweeps/flood_reach/gnutella").glob("*/runs.csv")))
     table[flood_reach.MESSAGES] += 1
@@ -248,9 +254,9 @@ def check_leader_failure(checks, scratch, program):
     checks.equal(spec.parse_json(file)["published"], lamport_leader_failure.PUBLISHED, "the figure marks what is compared")
     answer = reproduced(scratch, program, "lamport_leader_failure", "--repeat", 3)
     checks.equal(answer.code, 0, "the timeline is within 2 s", answer)
-    page = (scratch / "paper/README.md").read_text()
+    page = page_of(scratch, "lamport_leader_failure")
     for name in ("lamport_leader_failure", "lamport_leader_failure_posts"):
-        checks.that(f"](lamport_leader_failure/{name}.svg)" in page, f"{name} is on the page")
+        checks.that(f"]({name}.svg)" in page, f"{name} is on the page")
     drawn = rows_of(scratch / "paper/lamport_leader_failure/lamport_leader_failure.csv")
     leads = sorted((float(row["from_s"]), row["node"], float(row["until_s"])) for row in drawn
                    if row["role"] == "coordinator")
@@ -271,7 +277,7 @@ def check_regions(checks, scratch, program):
 def check_byzantine(checks, scratch, program):
     answer = reproduced(scratch, program, "twins_violations", "byzantine_costs")
     checks.equal(answer.code, 0, "every count is exact", answer)
-    checks.that(f"| {6050 ** 7} |" in (scratch / "paper/README.md").read_text(), "a large count keeps its digits")
+    checks.that(f"| {6050 ** 7} |" in page_of(scratch, "twins_violations"), "a large count keeps its digits")
 
 
 CHECKS = (check_page, check_figure_16, check_split_votes, check_rows, check_closed_forms_of_floods,

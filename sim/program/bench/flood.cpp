@@ -132,8 +132,14 @@ Flooded bench_regular(std::uint32_t nodes, FabricKind fabric) {
 
 struct FloodFlags {
   bool json = false, small = false;
-  std::string data = "../shared/data";
+  std::string data;
 };
+
+// Earlier releases read the crawl from a folder beside the checkout.
+std::string default_data_folder() {
+  const char* const earlier = "../shared/data";
+  return !std::filesystem::exists("data") && std::filesystem::exists(earlier) ? earlier : "data";
+}
 
 void print_line(const char* what, const std::string& value, const char* target) {
   fmt::print("{:<58} {:>14}   {}\n", what, value, target);
@@ -146,7 +152,8 @@ nlohmann::ordered_json json_of(const std::optional<Flooded>& flooded) {
 }
 
 int bench_flood(const FloodFlags& flags) {
-  const auto gnutella = bench_gnutella(flags.data);
+  const std::string data = flags.data.empty() ? default_data_folder() : flags.data;
+  const auto gnutella = bench_gnutella(data);
   std::optional<Flooded> simgrid, loop;
   if (!flags.small) {
     if (simgrid_is_built()) simgrid = bench_regular(100'000, FabricKind::simgrid);
@@ -169,7 +176,7 @@ int bench_flood(const FloodFlags& flags) {
     return wrong ? exit_violated : exit_pass;
   }
   if (!gnutella) {
-    print_line("Gnutella, 2002", "skipped", ("no crawl in " + flags.data).c_str());
+    print_line("Gnutella, 2002", "skipped", ("no crawl in " + data).c_str());
   } else {
     print_line("Gnutella, 2002: floods whose counts are not exact",
                fmt::format("{} of {}", gnutella->wrong + gnutella->simgrid_wrong, gnutella->rows),
@@ -202,7 +209,8 @@ Word bench_flood_word() {
   auto& flags = word.keep<FloodFlags>();
   word.flag("--json", flags.json, "print one JSON object");
   word.flag("--small", flags.small, "run only the Gnutella crawl");
-  word.flag("--data FOLDER", flags.data, "directory with the crawl and the expected counts");
+  word.flag("--data FOLDER", flags.data,
+            "directory with the crawl and the expected counts (default: data)");
   word.runs([&] { return bench_flood(flags); });
   return word;
 }
