@@ -47,7 +47,7 @@ COLUMNS = "| Comparison | Numbers | Misses | Origin of the reference values | Fi
 
 def default_data() -> pathlib.Path:
     """Earlier releases read the data from a folder beside the checkout."""
-    inside, beside = ROOT / "data", ROOT.parent / "shared/data"
+    inside, beside = ROOT / "datasets", ROOT.parent / "shared/data"
     return beside if beside.exists() and not inside.exists() else inside
 
 
@@ -66,8 +66,8 @@ def parser():
     made.add_argument("--sweeps", default=str(ROOT / "results/sweeps/paper"), metavar="FOLDER",
                       help="folder for the sweep tables (default: results/sweeps/paper)")
     made.add_argument("--data", default=str(default_data()), metavar="FOLDER",
-                      help="folder with third-party graph data (default: data in the checkout, or ../shared/data "
-                      "if only that exists)")
+                      help="folder with third-party graph data (default: datasets in the checkout, or "
+                      "../shared/data if only that exists)")
     made.add_argument("--program", default=str(ROOT / "build/lockstep"), metavar="FILE",
                       help="simulator program to run (default: build/lockstep)")
     made.add_argument("--jobs", type=int, default=2, help="worker processes per sweep (default: 2)")

@@ -192,7 +192,7 @@ def check_flood_reach(checks, scratch, program):
         papers.NAMES = names
     checks.that(answer.code == 0 and "flood_reach: left out" in answer.err, "of all it is left out", answer)
     if not (reproduce.default_data() / "p2p-Gnutella04.txt").is_file():
-        print("papers.check_flood_reach: skipped in part: no crawl of Gnutella in the folder data")
+        print("papers.check_flood_reach: skipped in part: no crawl of Gnutella in the folder datasets")
         return
     answer = reproduced(scratch, program, "flood_reach", "--repeat", 3)
     checks.equal(answer.code, 0, "every count is exact", answer)

@@ -137,8 +137,9 @@ struct FloodFlags {
 
 // Earlier releases read the crawl from a folder beside the checkout.
 std::string default_data_folder() {
-  const char* const earlier = "../shared/data";
-  return !std::filesystem::exists("data") && std::filesystem::exists(earlier) ? earlier : "data";
+  const char* const inside = "datasets";
+  const char* const beside = "../shared/data";
+  return !std::filesystem::exists(inside) && std::filesystem::exists(beside) ? beside : inside;
 }
 
 void print_line(const char* what, const std::string& value, const char* target) {
@@ -210,7 +211,7 @@ Word bench_flood_word() {
   word.flag("--json", flags.json, "print one JSON object");
   word.flag("--small", flags.small, "run only the Gnutella crawl");
   word.flag("--data FOLDER", flags.data,
-            "directory with the crawl and the expected counts (default: data)");
+            "directory with the crawl and the expected counts (default: datasets)");
   word.runs([&] { return bench_flood(flags); });
   return word;
 }
