@@ -20,7 +20,7 @@ namespace {
 bool belongs_to_others(const std::string& name) {
   constexpr std::array others{"LOCKSTEP_SERVERS",      "LOCKSTEP_SYSTEM_PATH", "LOCKSTEP_TOKEN",
                               "LOCKSTEP_AUTHORITY",    "LOCKSTEP_CERTIFICATE", "LOCKSTEP_KEY",
-                              "LOCKSTEP_FENCING_TOKEN"};
+                              "LOCKSTEP_FENCING_TOKEN", "LOCKSTEP_PYTHON"};
   return std::find(others.begin(), others.end(), name) != others.end();
 }
 
