@@ -135,6 +135,11 @@ def with_tables(page: str, name: str) -> str:
     return re.sub(r"\| all except (?=.*\(no durable state\))", f"| all except `{name}`, ", page, count=1)
 
 
+def with_page(index: str, name: str) -> str:
+    """The manual's index with the page of one more protocol."""
+    return index.replace("\n\n## Reference\n", f"\n- [{name}](protocols/{name}.md)\n\n## Reference\n", 1)
+
+
 def with_story(page: str, name: str) -> str:
     """The list of stories with one more."""
     title = re.search(r'"title": "(.*)"', (TEMPLATES / "scenarios" / "ring_election" / "first.json").read_text())
@@ -181,6 +186,7 @@ LISTS = {
     ROOT / "sim" / "CMakeLists.txt": with_libraries,
     SCHEMA: with_rule,
     ROOT / "docs" / "reference" / "scenarios.md": with_tables,
+    ROOT / "docs" / "README.md": with_page,
     ROOT / "scenarios" / "README.md": with_story,
 }
 

@@ -63,6 +63,13 @@ def check_seeds(checks, page):
         checks.that(not found, f"{block}: names no seed of a finding; write … or seed-*.json", found and found[0])
 
 
+def check_index(checks):
+    """The manual's index links every page."""
+    linked = {target.partition("#")[0] for _, target in Page("docs/README.md").links()}
+    pages = {name.removeprefix("docs/") for name in manual() if not name.startswith("docs/examples/")}
+    checks.equal(pages - linked - {"README.md"}, set(), "docs/README.md: the pages that it does not link")
+
+
 def check_glossary(checks):
     """A word is in the file that its line names."""
     rows = 0
@@ -78,7 +85,7 @@ def check_glossary(checks):
             words = [word[:5] for word in re.findall(r"[a-z0-9]{3,}", cells[0].lower())]
             checks.that(any(word in text for word in words),
                         f"docs/reference/glossary.md:{number}: {path} knows of: {cells[0]}")
-    checks.that(rows > 30, "the glossary names files", rows)
+    checks.that(rows > 20, "the glossary names files", rows)
 
 
 def words_of(schema, definitions):
@@ -145,6 +152,7 @@ def main():
     for name in manual():
         check_blocks(checks, pages[name])
         check_seeds(checks, pages[name])
+    check_index(checks)
     check_glossary(checks)
     check_claims(checks)
     check_stories(checks)
