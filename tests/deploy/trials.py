@@ -2,7 +2,7 @@
 """Usage: lockstep test deploy [TRIAL…]
 
 Follows the pages of deploy with the packages and the image, on machines that are containers; as root.
-docs/how-to/install.md says what each trial shows. All of them, unless some are named:
+tests/deploy/README.md says what each trial shows. All of them, unless some are named:
 
   {}
 
