@@ -2,6 +2,7 @@
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/world/faults/conditions.hpp"
 #include "sim/world/faults/processes.hpp"
+#include "sim/world/random_faults/harms.hpp"
 #include "sim/world/random_faults/stage.hpp"
 
 namespace lockstep::sim {
@@ -38,6 +39,14 @@ constexpr Condition misdirecting_disk{
     .heals = true,
     .loses = false,
     .slows = false};
+
+void leave_bad_disks(const FaultAction& action, std::uint32_t nodes, Harms& harms) {
+  harms.bad_disks = true;
+  harms.lose(reach_of(target_lists(action).front(), nodes));
+}
+
+constexpr FaultAftermath lost_until_healed{
+    .undone_by = Remedy::heal, .leaves = leave_bad_disks, .late = never_late, .survivable = always};
 
 template <DiskFault::Kind kind>
 FaultAction read_disk_fault(const Value& value, const ParseContext& context) {
@@ -141,7 +150,7 @@ constinit const FaultSpec DiskFault::specs[] = {
      .takes_nodes = false,
      .corrupts = Corrupts::nothing,
      .story = {.noun = "the stall", .looks = Looks::slow},
-     .aftermath = unclear_until_healed,
+     .aftermath = lost_until_healed,
      .draw = draw_nodes},
     {.key = "full_disk",
      .read = read_disk_fault<Kind::full>,
@@ -160,7 +169,7 @@ constinit const FaultSpec DiskFault::specs[] = {
      .takes_nodes = false,
      .corrupts = Corrupts::nothing,
      .story = {.noun = "the full disk", .looks = Looks::rough},
-     .aftermath = unclear_until_healed,
+     .aftermath = lost_until_healed,
      .draw = draw_nodes},
     {.key = "fail_sync",
      .read = read_disk_fault<Kind::fail_sync>,

@@ -47,6 +47,8 @@ struct Attacks {
   // Stage::culprits. Otherwise the fuzzer chooses them, within the protocol's fault bound.
   bool chooses_culprits = false;
   std::optional<TimelyLinks> timely_links = {};  // none: the protocol has no leader to keep
+  // A node whose disk stays full or stalled counts as lost. Otherwise no progress is required then.
+  bool outlives_bad_disks = false;
 };
 
 // What the protocols' estimates share.

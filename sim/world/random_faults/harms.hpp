@@ -19,6 +19,7 @@ struct Harms {
   bool calm = false;  // the last word is a heal: no loss, duplication or reordering after it
   Instant last;       // the last disturbance
   Duration late;      // what was held back before the heal, or stood still, comes so late at most
+  bool bad_disks = false;  // one of the lost nodes still runs, with a full or stalled disk
 
   void lose(const Reach& reach);
 };

@@ -68,6 +68,7 @@ bool enough(const Scenario& scenario, const Harms& harms) {
   if (protocol.format.byzantine && lost > tolerated_traitors(protocol.format, scenario.nodes))
     return false;
   const auto& attacks = protocol.attacks;
+  if (harms.bad_disks && !(attacks && attacks->outlives_bad_disks)) return false;
   return (attacks ? attacks->goes_on : majority_goes_on)(scenario, lost);
 }
 
