@@ -10,8 +10,11 @@ namespace {
 
 using asio::ip::tcp;
 
-// A slow peer holds this much; what waits behind it is still the outbox's to drop.
+// A slow peer holds this much; what waits behind it is still the queues' to drop.
 constexpr std::size_t bytes_a_write = 1024 * 1024;
+
+// A lost mark or receipt blocks the lanes for this long, which is less than an election timeout.
+constexpr auto between_reminders = std::chrono::milliseconds(100);
 
 constexpr std::string_view cannot_reach = "cannot reach a peer";
 
@@ -148,15 +151,26 @@ void Dial::refused(const Refused& refusal) {
   owner_.older();
 }
 
-void Dial::write(Outbox& outbox, PeerStatus& status) {
+void Dial::write(Lanes& lanes, PeerStatus& status) {
   check(idle(), "one write at a time");
-  status.sent_messages += outbox.take(out_, bytes_a_write);
+  status.sent_messages += lanes.take(out_, bytes_a_write);
   status.sent_bytes += out_.size();
+  if (lanes.is_blocked() && !reminds_) remind_later();
+  if (out_.empty()) return;
   // Where more waits, written() goes on with it after others have had their turn.
-  const std::size_t taken = outbox.empty() ? stream_->write_at_once(out_) : 0;
+  const std::size_t taken = lanes.empty() || lanes.is_blocked() ? stream_->write_at_once(out_) : 0;
   if (taken == out_.size()) return;
   writing_ = true;
   stream_->write(std::string_view(out_).substr(taken), shared_from_this());
+}
+
+void Dial::remind_later() {
+  reminds_ = true;
+  timer_.expires_after(between_reminders);
+  timer_.async_wait([self = shared_from_this()](const ErrorCode& error) {
+    self->reminds_ = false;
+    if (!error && self->connected()) self->owner_.still_blocked();
+  });
 }
 
 void Dial::written(const ErrorCode& error) {

@@ -9,7 +9,7 @@
 #include "net/driver/name_lookup.hpp"
 #include "net/transport/handshake.hpp"
 #include "net/transport/inbox.hpp"
-#include "net/transport/outbox.hpp"
+#include "net/transport/lanes.hpp"
 #include "net/transport/shared.hpp"
 #include "net/transport/stream.hpp"
 
@@ -23,6 +23,7 @@ class Dial final : public StreamUser, public std::enable_shared_from_this<Dial> 
     virtual void connected(std::uint32_t protocol) = 0;
     virtual void older() = 0;  // the peer knows the oldest protocol only: dial again, with that
     virtual void ready() = 0;  // a write that had to wait is done, the next one may start
+    virtual void still_blocked() = 0;  // a while after a write that left the lanes blocked
     virtual void lost(Complaint why) = 0;
 
    protected:
@@ -37,8 +38,8 @@ class Dial final : public StreamUser, public std::enable_shared_from_this<Dial> 
   [[nodiscard]] bool waiting() const { return phase_ == Phase::waiting; }  // to be started
   [[nodiscard]] bool connected() const { return phase_ == Phase::connected; }
   [[nodiscard]] bool idle() const { return connected() && !writing_; }
-  // Writes from the front of `outbox`; REQUIRES: idle().
-  void write(Outbox& outbox, PeerStatus& status);
+  // Writes what `lanes` may send now; REQUIRES: idle().
+  void write(Lanes& lanes, PeerStatus& status);
   // Of the peer; REQUIRES: connected().
   [[nodiscard]] const asio::ip::tcp::endpoint& remote() const { return remote_; }
 
@@ -54,6 +55,7 @@ class Dial final : public StreamUser, public std::enable_shared_from_this<Dial> 
   void connect(const Endpoints& endpoints);
   void reached(const ErrorCode& error);
   void read();
+  void remind_later();
   void answered(std::string_view payload);
   void refused(const Refused& refusal);
   void fail(std::string_view kind, std::string reason, Level level = Level::warning);
@@ -63,7 +65,8 @@ class Dial final : public StreamUser, public std::enable_shared_from_this<Dial> 
   const std::uint32_t protocol_;
   Owner& owner_;
   Phase phase_ = Phase::waiting;
-  asio::steady_timer timer_;  // until the attempt starts, then until it must have succeeded
+  // Until the attempt starts, then until it must have succeeded, then until still_blocked().
+  asio::steady_timer timer_;
   NameLookup resolver_;
   asio::ip::tcp::socket socket_;  // becomes the stream's
   asio::ip::tcp::endpoint remote_;
@@ -71,6 +74,7 @@ class Dial final : public StreamUser, public std::enable_shared_from_this<Dial> 
   Inbox inbox_;
   std::string out_;  // being written
   bool writing_ = false;
+  bool reminds_ = false;  // still_blocked() is due
 };
 
 }  // namespace lockstep::net

@@ -19,6 +19,7 @@ struct Passage {
   NodeId peer;
   Direction direction = Direction::out;
   Channel channel = Channel::reliable;
+  Lane lane = 0;
 };
 
 class Links {

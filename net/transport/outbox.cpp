@@ -33,9 +33,8 @@ std::size_t Outbox::push(std::string_view message) {
 }
 
 std::size_t Outbox::take(std::string& out, std::size_t about) {
-  out.clear();
   std::size_t taken = 0;
-  if (begin_ == 0 && (frames_.size() <= about || count_ == 1)) {
+  if (out.empty() && begin_ == 0 && (frames_.size() <= about || count_ == 1)) {
     out.swap(frames_);
     taken = std::exchange(count_, 0);
   } else {

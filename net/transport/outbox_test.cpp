@@ -37,6 +37,8 @@ TEST_CASE("an outbox does what a queue of frames does") {
         REQUIRE(outbox.push(message) == dropped);
       } else {
         const std::size_t about = random.below(1500);
+        if (random.below(2) == 0) taken.clear();
+        const std::string before = taken;
         std::string expected;
         std::size_t count = 0;
         while (!frames.empty() &&
@@ -47,7 +49,7 @@ TEST_CASE("an outbox does what a queue of frames does") {
           ++count;
         }
         REQUIRE(outbox.take(taken, about) == count);
-        REQUIRE(taken == expected);
+        REQUIRE(taken == before + expected);
       }
       REQUIRE(outbox.bytes() == bytes);
       REQUIRE(outbox.empty() == frames.empty());

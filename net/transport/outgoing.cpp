@@ -3,19 +3,14 @@
 #include <algorithm>
 
 #include "net/address.hpp"
+#include "net/driver/alarm.hpp"
 
 namespace lockstep::net {
-namespace {
-
-// A datagram that would wait behind more than this is too late to be worth sending.
-constexpr std::size_t prompt_bytes = 1024 * 1024;
-
-}  // namespace
 
 Outgoing::Outgoing(Shared& shared, Member& member)
     : shared_(shared),
       member_(member),
-      outbox_(shared.options.queue_bytes),
+      lanes_(shared.options.queue_bytes, now),
       random_(mix_seed(shared.options.self.id.value(), shared.options.incarnation, 1,
                        member.peer.id.value())),
       patience_(shared.options.retry_low) {
@@ -24,7 +19,7 @@ Outgoing::Outgoing(Shared& shared, Member& member)
 
 Outgoing::~Outgoing() { dial_->close(); }
 
-void Outgoing::push(Channel channel, std::string_view message) {
+void Outgoing::push(Lane lane, Channel channel, std::string_view message) {
   std::uint64_t& dropped = member_.status.dropped_messages;
   if (message.size() > shared_.options.largest_message) {
     ++dropped;
@@ -33,11 +28,22 @@ void Outgoing::push(Channel channel, std::string_view message) {
                              std::to_string(message.size()) + " bytes; the largest is " +
                                  std::to_string(shared_.options.largest_message)});
   }
-  if (channel == Channel::datagram && (!dial_->connected() || outbox_.bytes() > prompt_bytes)) {
+  if (channel == Channel::datagram && !dial_->connected()) {
     ++dropped;
     return;
   }
-  dropped += outbox_.push(message);
+  dropped += lanes_.push(lane, channel, message);
+}
+
+void Outgoing::confirm(std::uint64_t mark) {
+  lanes_.confirm(mark);
+  if (lanes_.is_blocked()) flush();
+}
+
+void Outgoing::still_blocked() {
+  if (!dial_->idle()) return;  // the socket is full, and written() continues
+  lanes_.remind();
+  flush();
 }
 
 std::optional<asio::ip::tcp::endpoint> Outgoing::endpoint() const {
@@ -47,7 +53,12 @@ std::optional<asio::ip::tcp::endpoint> Outgoing::endpoint() const {
 
 void Outgoing::connected(std::uint32_t protocol) {
   // What waits may be in words that an older version does not know.
-  if (protocol < member_.status.protocol) outbox_.clear();
+  if (protocol < member_.status.protocol) lanes_.clear();
+  const std::optional<Receipts>& receipts = shared_.options.receipts;
+  if (receipts && receipts->is_supported(member_.peer.id))
+    lanes_.pace(receipts->make_mark, random_.next() / 4);
+  else
+    lanes_.stop_pacing();
   member_.status.protocol = protocol;
   member_.status.connected = true;
   ++member_.status.connects;

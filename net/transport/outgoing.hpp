@@ -9,7 +9,7 @@
 #include "core/base/random.hpp"
 #include "net/transport/dial.hpp"
 #include "net/transport/handshake.hpp"
-#include "net/transport/outbox.hpp"
+#include "net/transport/lanes.hpp"
 #include "net/transport/shared.hpp"
 
 namespace lockstep::net {
@@ -24,22 +24,24 @@ class Outgoing final : public Dial::Owner {
   // Nothing is told to it any more.
   void close() { dial_->close(); }
 
-  void push(Channel channel, std::string_view message);
+  void push(Lane lane, Channel channel, std::string_view message);
   void flush() {
-    if (!outbox_.empty() && dial_->idle()) dial_->write(outbox_, member_.status);
+    if (!lanes_.empty() && dial_->idle()) dial_->write(lanes_, member_.status);
   }
+  void confirm(std::uint64_t mark);
 
   // The peer is there: one that waits before its next attempt waits no longer.
   void hurry();
 
   [[nodiscard]] Member& member() { return member_; }
-  [[nodiscard]] std::size_t queued_bytes() const { return outbox_.bytes(); }
+  [[nodiscard]] std::size_t queued_bytes() const { return lanes_.bytes(); }
   // Where the peer answers; nothing while it is away.
   [[nodiscard]] std::optional<asio::ip::tcp::endpoint> endpoint() const;
 
   void connected(std::uint32_t protocol) override;
   void older() override;
   void ready() override { flush(); }
+  void still_blocked() override;
   void lost(Complaint why) override;
 
  private:
@@ -47,7 +49,7 @@ class Outgoing final : public Dial::Owner {
 
   Shared& shared_;
   Member& member_;
-  Outbox outbox_;
+  Lanes lanes_;
   Random random_;
   Duration patience_;  // before the next attempt, at most
   std::shared_ptr<Dial> dial_;

@@ -33,13 +33,17 @@ class Transport::Impl {
   Impl(const Impl&) = delete;
   Impl& operator=(const Impl&) = delete;
 
-  void send(NodeId to, Channel channel, std::string_view message) {
+  void send(NodeId to, Channel channel, std::string_view message, Lane lane) {
     if (shared_.links.faults.untouched()) [[likely]] {
-      if (Outgoing* const outgoing = outgoing_to(to)) leave(*outgoing, channel, message);
+      if (Outgoing* const outgoing = outgoing_to(to)) leave(*outgoing, lane, channel, message);
     } else if (shared_.find(to) != nullptr) {
-      shared_.links.carry({to, Direction::out, channel}, message);
+      shared_.links.carry({to, Direction::out, channel, lane}, message);
     }
   }
+  void confirm(NodeId peer, std::uint64_t mark) {
+    if (Outgoing* const outgoing = outgoing_to(peer)) outgoing->confirm(mark);
+  }
+  void reject(NodeId peer) { incoming_->expel(peer, std::string(not_a_message)); }
   void flush() {
     if (datagrams_) datagrams_->flush();
     for (const auto& [id, outgoing] : outgoing_) outgoing->flush();
@@ -124,22 +128,22 @@ class Transport::Impl {
     return outgoing_.erase(place);
   }
 
-  void leave(Outgoing& to, Channel channel, std::string_view message) {
+  void leave(Outgoing& to, Lane lane, Channel channel, std::string_view message) {
     if (channel == Channel::datagram && datagrams_) {
       if (const auto at = to.endpoint(); at && datagrams_->push(to.member(), *at, message)) return;
     }
     // Away, or too large for one: the stream's queue decides.
-    to.push(channel, message);
+    to.push(lane, channel, message);
   }
 
   void passed(const Passage& passage, std::string_view message, Links::When when) {
     if (passage.direction == Direction::in) {
       if (shared_.deliver(passage.peer, message) || passage.channel == Channel::datagram) return;
-      return incoming_->expel(passage.peer, std::string(not_a_message));
+      return reject(passage.peer);
     }
     Outgoing* const to = outgoing_to(passage.peer);
     if (to == nullptr) return;
-    leave(*to, passage.channel, message);
+    leave(*to, passage.lane, passage.channel, message);
     if (when == Links::When::at_once) return;
     if (datagrams_) datagrams_->flush();
     to->flush();
@@ -160,9 +164,11 @@ Transport::Transport(asio::io_context& io, TransportOptions options, Deliver del
 
 Transport::~Transport() = default;
 
-void Transport::send(NodeId to, Channel channel, std::string_view message) {
-  impl_->send(to, channel, message);
+void Transport::send(NodeId to, Channel channel, std::string_view message, Lane lane) {
+  impl_->send(to, channel, message, lane);
 }
+void Transport::confirm(NodeId peer, std::uint64_t mark) { impl_->confirm(peer, mark); }
+void Transport::reject(NodeId peer) { impl_->reject(peer); }
 void Transport::renew_tls(const TlsFiles& files) { impl_->renew_tls(files); }
 void Transport::flush() { impl_->flush(); }
 void Transport::set_peers(const std::vector<Peer>& peers) { impl_->set_peers(peers); }

@@ -2,9 +2,9 @@
 // they mean.
 //
 // Promises what a machine's Send asks for: try once. Nothing is delivered twice (but by a fault
-// that says so) or damaged; anything may be lost; what one peer sends on the stream arrives in
-// order. A peer that is slow or away costs the others nothing: each has a queue of its own, and a
-// full one drops its oldest message.
+// that says so) or damaged; anything may be lost; what one peer sends in one lane and on one
+// channel arrives in order, except datagrams. A peer that is slow or away costs the others nothing,
+// and nor does a busy lane: each has queues of its own, and a full one drops its oldest message.
 //
 // Every node dials every other one and sends on the connections it dialled. A connection starts
 // with a handshake (docs/reference/transport.md); a peer with a wrong protocol version, cluster,
@@ -51,6 +51,15 @@ struct Introductions {
       judge;
 };
 
+// With receipts, the transport keeps large amounts of data from queueing up on the path to a peer,
+// where small messages could not overtake them (send_window.hpp).
+struct Receipts {
+  std::function<bool(NodeId peer)> is_supported;  // asked once for each connection
+  // A message that the peer answers at once, on Channel::express. Pass the answer's number to
+  // Transport::confirm(). Numbers are below 2^63.
+  std::function<std::string(std::uint64_t number)> make_mark;
+};
+
 struct TransportOptions {
   std::string cluster;      // at most 255 bytes; peers of another one are refused
   Peer self;                // where to listen
@@ -62,17 +71,24 @@ struct TransportOptions {
   // With datagrams: only to peers that answer probes, and not at all where the port is taken.
   bool probes = false;
   std::size_t compress_above = 512;            // bytes of a datagram's payload; zlib
-  std::size_t queue_bytes = 64 * 1024 * 1024;  // of one peer
+  std::size_t queue_bytes = 64 * 1024 * 1024;  // of one queue of one peer
   std::size_t largest_message = 32 * 1024 * 1024;
   Duration retry_low = milliseconds(50);  // between attempts to connect, doubling, with jitter
   Duration retry_high = seconds(2);
   Duration handshake_time_out = seconds(5);  // from the connection to the end of its handshake
   std::optional<Introductions> introductions;
+  std::optional<Receipts> receipts;
 };
 
 // reliable: waits in the peer's queue while the peer is away. datagram: worth nothing later;
-// dropped where it cannot leave at once.
-enum class Channel : std::uint8_t { reliable, datagram };
+// dropped where it cannot leave at once. bulk: as reliable, but in a second queue, so that the
+// lane's reliable messages do not wait behind it. express: as reliable, but ahead of all lanes and
+// never held back; only for a few tiny messages.
+enum class Channel : std::uint8_t { reliable, datagram, bulk, express };
+
+// Each user of a transport sends in a lane of its own. Lanes take turns on a connection.
+using Lane = std::uint8_t;
+inline constexpr std::size_t lane_count = 8;
 
 struct PeerStatus {
   NodeId id;
@@ -104,7 +120,11 @@ class Transport {
   Transport& operator=(const Transport&) = delete;
 
   // Queues; nothing leaves before flush(). What is for somebody who is no peer is dropped.
-  void send(NodeId to, Channel channel, std::string_view message);
+  void send(NodeId to, Channel channel, std::string_view message, Lane lane = 0);
+  // The peer has answered that mark. Messages that waited for the receipt leave at once.
+  void confirm(NodeId peer, std::uint64_t mark);
+  // Closes the peer's connection, as if Deliver had returned false.
+  void reject(NodeId peer);
   // Those who are no longer there are left at once, and what waited for them is gone; who is
   // reached elsewhere is dialled there.
   void set_peers(const std::vector<Peer>& peers);

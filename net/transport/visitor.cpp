@@ -1,9 +1,13 @@
 #include "net/transport/visitor.hpp"
 
+#include "net/driver/alarm.hpp"
+
 namespace lockstep::net {
 namespace {
 
 constexpr std::size_t read_bytes = 256 * 1024;
+// After this time with one peer's messages, other peers, timers and clients get their turn.
+constexpr Duration longest_turn = milliseconds(2);
 
 constexpr std::string_view refused_it = "refused a connection";
 constexpr std::string_view closed_it = "closed a connection";
@@ -61,7 +65,14 @@ void Visitor::arrived(const ErrorCode& error, std::size_t bytes) {
     return fail(closed_it, stream_->explain(error) + (torn ? ", in the middle of a message" : ""));
   }
   inbox_.arrived(bytes);
-  if (!take_messages() && phase_ == Phase::member) shared_.received_part(*member_);
+  take_turn();
+}
+
+void Visitor::take_turn() {
+  const Taken taken = take_messages();
+  if (taken == Taken::some)
+    return asio::post(shared_.io, [self = shared_from_this()] { self->take_turn(); });
+  if (taken == Taken::none && phase_ == Phase::member) shared_.received_part(*member_);
   // No answer goes back on this connection, so TCP would acknowledge each message with a packet of
   // its own, inside the read. Its first window of ten packets must not fill meanwhile.
   constexpr std::uint32_t acknowledged_together = 4;
@@ -72,9 +83,12 @@ void Visitor::arrived(const ErrorCode& error, std::size_t bytes) {
   if (phase_ == Phase::stranger || phase_ == Phase::member) read();
 }
 
-bool Visitor::take_messages() {
-  bool any = false;
-  for (; phase_ == Phase::stranger || phase_ == Phase::member; any = true) {
+Visitor::Taken Visitor::take_messages() {
+  Taken taken = Taken::none;
+  const Instant begun = now();
+  for (; phase_ == Phase::stranger || phase_ == Phase::member; taken = Taken::all) {
+    if (taken != Taken::none && inbox_.rest() > 0 && now() - begun >= longest_turn)
+      return Taken::some;
     const auto next = inbox_.next();
     if (const auto* damaged = std::get_if<Inbox::Damaged>(&next)) {
       fail(closed_it, "a damaged frame: " + damaged->reason);
@@ -89,7 +103,7 @@ bool Visitor::take_messages() {
       fail(closed_it, std::string(not_a_message));
     }
   }
-  return any;
+  return taken;
 }
 
 void Visitor::greeted(std::string_view payload) {

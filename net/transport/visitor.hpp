@@ -41,7 +41,9 @@ class Visitor final : public StreamUser, public std::enable_shared_from_this<Vis
   enum class Phase : std::uint8_t { stranger, member, refused, closed };
 
   void fail(std::string_view kind, std::string reason);
-  bool take_messages();  // false where no message is whole
+  enum class Taken : std::uint8_t { none, all, some };  // of the whole messages that have arrived
+  void take_turn();
+  Taken take_messages();
   void greeted(std::string_view payload);
   [[nodiscard]] std::optional<std::string> judge(const Hello& hello);
   void refuse(const std::string& reason);

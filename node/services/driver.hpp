@@ -114,10 +114,14 @@ class ServiceDriver : public net::Outside<typename M::Alphabet> {
 
   // Outside.
   void send(NodeId to, Message&& message) override {
-    bool may_be_lost = false;
-    if constexpr (requires { is_worthless_later(message); })
-      may_be_lost = is_worthless_later(message);
-    carry_(to, may_be_lost ? net::Channel::datagram : net::Channel::reliable, encoded(message));
+    net::Channel channel = net::Channel::reliable;
+    if constexpr (requires { is_bulk(message); }) {
+      if (is_bulk(message)) channel = net::Channel::bulk;
+    }
+    if constexpr (requires { is_worthless_later(message); }) {
+      if (is_worthless_later(message)) channel = net::Channel::datagram;
+    }
+    carry_(to, channel, encoded(message));
   }
   void persist(std::vector<Record>&& records) override {
     for (Record& one : records)
