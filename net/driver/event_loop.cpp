@@ -33,11 +33,10 @@ void EventLoop::burst(bool patient) {
 
 // Until no handler is ready, or for as long as is patient: under load one may always be.
 void EventLoop::go_on() {
-  constexpr int glance = 64;  // handlers between two looks at the clock
   const Instant begun = now();
-  for (int i = 1; io_.poll_one() != 0; ++i) {
+  while (io_.poll_one() != 0) {
     lonely_ = 0;
-    if (i % glance == 0 && now() - begun >= patience_) return;
+    if (now() - begun >= patience_) return;
   }
 }
 

@@ -78,6 +78,25 @@ TEST_CASE("handlers that never end do not keep the end of a burst away") {
   CHECK(bursts >= 3);
 }
 
+TEST_CASE("a burst ends after the first slow handler that outlasts its patience") {
+  asio::io_context io;
+  int handled = 0;
+  EventLoop* self = nullptr;
+  EventLoop loop(io, milliseconds(1), [&] {
+    self->stop();
+    return false;
+  });
+  self = &loop;
+  for (int i = 0; i < 100; ++i) {
+    asio::post(io, [&] {
+      ++handled;
+      std::this_thread::sleep_for(2ms);
+    });
+  }
+  loop.run();
+  CHECK(handled == 2);  // the first one wakes the loop, which then starts to count
+}
+
 TEST_CASE("while one is away for long the other one works, and never both") {
   asio::io_context io;
   std::atomic<bool> released{false};
