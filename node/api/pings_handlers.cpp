@@ -7,7 +7,6 @@
 namespace lockstep::node {
 namespace {
 
-constexpr std::uint32_t level_of_pings = 3;  // an older member closes the connection at one
 constexpr std::size_t most_open_pings = 1024;
 
 net::HttpResponse no_echo(unsigned status, const char* reason) {
@@ -19,7 +18,7 @@ net::HttpResponse no_echo(unsigned status, const char* reason) {
 void Api::ping_everybody() {
   driver_.pings().give_up(net::now());
   for (const net::PeerStatus& peer : driver_.transport().status()) {
-    if (peer.connected && driver_.raft().level() >= level_of_pings)
+    if (peer.connected && driver_.raft().level() >= Ping::level)
       driver_.pings().ping(net::now(), peer.id);
   }
   ping_again_.expires_after(std::chrono::milliseconds(500));
@@ -36,7 +35,7 @@ void Api::ping(Exchange& exchange) {
     return to != nullptr && std::to_string(one.id.value()) == *to;
   });
   if (peer == peers.end()) return answer(refused(400, "to must be the ID of another member"));
-  if (driver_.raft().level() < level_of_pings) {
+  if (driver_.raft().level() < Ping::level) {
     return answer(refused(409,
                           "not every member is known to answer pings; start all of them, and "
                           "after an upgrade run lockstepctl upgrade --finish"));

@@ -47,7 +47,8 @@ raft::Message without_folder(const raft::MemberAnswer& message) {
   return std::visit([](const auto& answer) { return raft::Message(answer); }, message.answer);
 }
 
-net::TransportOptions transport_options(const Config& config, net::Introductions introductions) {
+net::TransportOptions transport_options(const Config& config, net::Introductions introductions,
+                                        std::optional<net::Receipts> receipts) {
   net::TransportOptions options;
   options.cluster = config.cluster;
   const Address at = config.listen_peer.value_or(config.self().peer);
@@ -64,6 +65,7 @@ net::TransportOptions transport_options(const Config& config, net::Introductions
   options.probes = config.datagram_probes;
   options.datagram_key = config.datagram_key;
   options.introductions = std::move(introductions);
+  options.receipts = std::move(receipts);
   return options;
 }
 
@@ -124,13 +126,15 @@ StoreDriver::StoreDriver(net::asio::io_context& io, const Config& config, net::S
       identity_(net::real_files(), config.data, disk.segments().salt(), !recovered_.empty(), log,
                 silence_of(config.kv)),
       membership_(config_, identity_, log),
+      services_(io, net::now, [this](NodeId from) { transport_.reject(from); }),
       transport_(
-          io, transport_options(config, introductions()),
+          io, transport_options(config, introductions(), receipts()),
           [this](NodeId from, std::string_view bytes) { return deliver(from, bytes); }, log),
       look_again_(io),
       dial_again_(io),
       idle_guard_(config.keep_awake),
-      pings_(net::true_random() / 2, [this](NodeId to, Ping ping) { send(to, ping); }) {
+      pings_(net::true_random() / 4,
+             [this](NodeId to, Ping ping) { send(to, ping, net::Channel::express); }) {
   const kv::Config settings = replica_config(config.kv, identity_);
   const std::uint64_t seed = net::true_random();
   load({raft::Member{config.id, identity_.start().folder}, settings, seed});
@@ -147,6 +151,17 @@ net::Introductions StoreDriver::introductions() {
             transport_.set_peers(membership_.peers());
             return reason;
           }};
+}
+
+// The store alone has nobody to yield to.
+std::optional<net::Receipts> StoreDriver::receipts() {
+  if (!config_.election.mode && !config_.messages.on && !config_.files.on) return std::nullopt;
+  return net::Receipts{[this](NodeId peer) { return membership_.level_of(peer) >= Ping::level; },
+                       [](std::uint64_t number) {
+                         std::string mark;
+                         wire::encode(Envelope(Ping{.number = number | Ping::mark_bit}), mark);
+                         return mark;
+                       }};
 }
 
 void StoreDriver::start() {
@@ -229,10 +244,12 @@ void StoreDriver::write_log(net::EventLoop& loop) {
     timings_.batch.add(microseconds(static_cast<std::int64_t>(latest_batch_)));
     idle_guard_.touch();
   }
+  disk_monitor_.begin_write(begun, batch);
   loop.away([&, delay = disk_delay_] {
     if (delay != Duration()) std::this_thread::sleep_for(std::chrono::nanoseconds(delay.ns()));
     disk_.write(batch);
   });
+  disk_monitor_.end_write();
   latest_sync_ = net::now() - begun;
   disk_.written(batch);
   if (!has_own) return;
@@ -332,7 +349,7 @@ void StoreDriver::request(RequestId id, kv::Request&& request) {
 bool StoreDriver::deliver(NodeId from, std::string_view bytes) {
   if (const auto parcel = read_parcel(bytes)) {
     links_[from].heard = net::now();
-    return pass_on(from, *parcel);
+    return services_.deliver(parcel->service, from, parcel->message);
   }
   auto envelope = wire::decode<Envelope>(bytes);
   if (!envelope) return false;
@@ -352,22 +369,24 @@ bool StoreDriver::deliver(NodeId from, std::string_view bytes) {
                         [&](LeadsLog) { on_leads_log_(from); },
                         [&](const Traced& write) { on_traced_(write); },
                         [&](const HealthPoll& poll) { on_health_(from, poll); },
-                        [&](Ping ping) { pings_.hear(net::now(), from, ping); },
+                        [&](Ping ping) { hear_ping(from, ping); },
                         [&](Poll& poll) { on_poll_(from, std::move(poll)); }, [](const Parcel&) {}},
              *envelope);
   return true;
 }
 
-bool StoreDriver::pass_on(NodeId from, const ParcelView& parcel) {
-  const auto service = services_.find(parcel.service);
-  return service == services_.end() || service->second(from, parcel.message);
+void StoreDriver::hear_ping(NodeId from, Ping ping) {
+  if (ping.echo && (ping.number & Ping::mark_bit) != 0)
+    return transport_.confirm(from, ping.number & ~Ping::mark_bit);
+  pings_.hear(net::now(), from, ping);
 }
 
 void StoreDriver::carry(ServiceId service, NodeId to, net::Channel channel,
                         std::string_view message) {
   buffer_.clear();
   append_parcel(service, message, buffer_);
-  transport_.send(to, channel, buffer_);
+  static_assert(enumerator_count(ServiceId{}) < net::lane_count);  // lane 0 is the store's
+  transport_.send(to, channel, buffer_, static_cast<net::Lane>(static_cast<int>(service) + 1));
 }
 
 void StoreDriver::send(NodeId to, const Envelope& envelope, net::Channel channel) {

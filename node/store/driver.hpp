@@ -22,8 +22,10 @@
 #include "node/config/config.hpp"
 #include "node/membership/membership.hpp"
 #include "node/services/driver.hpp"
+#include "node/store/disk_monitor.hpp"
 #include "node/store/envelope.hpp"
 #include "node/store/round_trips.hpp"
+#include "node/store/service_turns.hpp"
 #include "node/store/store_journal.hpp"
 #include "node/telemetry/events.hpp"
 #include "node/telemetry/replication_watch.hpp"
@@ -71,8 +73,8 @@ class StoreDriver final : public ServiceDriver<kv::Replica> {
 
   // A machine beside the store: what comes for it goes to `deliver`, which answers false to what
   // is no message. What comes for a service that is not there is dropped.
-  using Deliver = std::function<bool(NodeId from, std::string_view message)>;
-  void take_in(ServiceId service, Deliver deliver) { services_[service] = std::move(deliver); }
+  using Deliver = ServiceTurns::Deliver;
+  void take_in(ServiceId service, Deliver deliver) { services_.add(service, std::move(deliver)); }
   void carry(ServiceId service, NodeId to, net::Channel channel, std::string_view message);
   // The voters change only when those machines were asked.
   void on_poll(std::function<void(NodeId from, Poll&&)> hear) { on_poll_ = std::move(hear); }
@@ -94,7 +96,11 @@ class StoreDriver final : public ServiceDriver<kv::Replica> {
   // Hands the leadership over, if this member leads and another one can.
   void lay_down();
   // A fault: every write takes this much longer.
-  void delay_disk(Duration by) { disk_delay_ = by; }
+  void delay_disk(Duration by) {
+    disk_delay_ = by;
+    disk_monitor_.delay(by);
+  }
+  [[nodiscard]] const DiskMonitor& disk_monitor() const { return disk_monitor_; }
   [[nodiscard]] Duration disk_delay() const { return disk_delay_; }
   [[nodiscard]] const net::IdleGuard& idle_guard() const { return idle_guard_; }
   void keep_awake() { idle_guard_.touch(); }
@@ -124,12 +130,13 @@ class StoreDriver final : public ServiceDriver<kv::Replica> {
   };
 
   bool deliver(NodeId from, std::string_view bytes);
-  bool pass_on(NodeId from, const ParcelView& parcel);
+  void hear_ping(NodeId from, Ping ping);
   void hear(NodeId from, raft::Message&& message);
   void hear_part(NodeId from);
   void write_log(net::EventLoop& loop);
   void look_at_disk();
   [[nodiscard]] net::Introductions introductions();
+  [[nodiscard]] std::optional<net::Receipts> receipts();
   void use_members();
   void go_by_list();
   void look_for_cluster();
@@ -150,7 +157,7 @@ class StoreDriver final : public ServiceDriver<kv::Replica> {
   Identity identity_;
   Membership membership_;
   std::map<NodeId, Link> links_;
-  std::map<ServiceId, Deliver> services_;
+  ServiceTurns services_;
   std::function<void(NodeId from, Poll&&)> on_poll_;
   std::function<void(NodeId from)> on_leads_log_ = [](NodeId) {};
   std::function<void(const Traced&)> on_traced_ = [](const Traced&) {};
@@ -165,6 +172,7 @@ class StoreDriver final : public ServiceDriver<kv::Replica> {
   RoundTrips pings_;
   Timings timings_;
   ReplicationWatch replication_;
+  DiskMonitor disk_monitor_{config_.data, config_.kv.raft};
   Instant waiting_since_;  // of the first record that waits
   std::uint64_t waiting_ = 0;
   std::uint64_t latest_batch_ = 0;                          // so many went down together

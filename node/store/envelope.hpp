@@ -67,6 +67,9 @@ struct Poll {
 
 // Sent back at once with `echo` set (round_trips.hpp). From level 3 on.
 struct Ping {
+  // Set in the number of a mark of the transport, whose echo is a receipt (net::Receipts).
+  static constexpr std::uint64_t mark_bit = std::uint64_t{1} << 63;
+  static constexpr std::uint32_t level = 3;  // an older member closes the connection at a ping
   std::uint64_t number = 0;
   bool echo = false;
   static constexpr std::string_view name = "ping";
@@ -95,7 +98,7 @@ struct Traced {
 // support level 6.
 struct HealthPoll {
   std::uint64_t round = 0;
-  std::optional<std::string> report;  // an encoded groups::HealthReport; none: the question
+  std::optional<std::string> report;  // encoded as the round asks for; none: the question
   static constexpr std::string_view name = "health_poll";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("round", self.round);
