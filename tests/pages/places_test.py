@@ -70,6 +70,13 @@ def check_index(checks):
     checks.equal(pages - linked - {"README.md"}, set(), "docs/README.md: the pages that it does not link")
 
 
+def check_subcommands(checks):
+    """The table of the command reference links every subcommand."""
+    names = set(re.findall(r"^([a-z]+) +\|", (ROOT / "tools/subcommands.txt").read_text(encoding="utf-8"), re.M))
+    table = (ROOT / "docs/reference/commands.md").read_text(encoding="utf-8").partition("\n## ")[0]
+    checks.equal(set(re.findall(r"\]\(#(\w+)\)", table)), names, "docs/reference/commands.md: the table of subcommands")
+
+
 def check_glossary(checks):
     """A word is in the file that its line names."""
     rows = 0
@@ -153,6 +160,7 @@ def main():
         check_blocks(checks, pages[name])
         check_seeds(checks, pages[name])
     check_index(checks)
+    check_subcommands(checks)
     check_glossary(checks)
     check_claims(checks)
     check_stories(checks)
