@@ -66,8 +66,9 @@ std::string problem_of(const HealthReports& reports, const GroupHealth& group, b
     if (is_among(group.current, node)) continue;
     const std::string member = "member " + std::to_string(node.value());
     if (!reports.contains(node)) return member + " does not answer; start or replace it";
-    return member + (reports.find(node)->is_writable ? " has not caught up yet"
-                                                     : " has a full disk or is shutting down");
+    if (!reports.find(node)->is_writable)
+      return member + " has a full disk, a stalled disk, or is shutting down; check its disk";
+    return member + " has not caught up yet; if this persists, check its disk and network";
   }
   if (is_changing || group.leader->quorums.size() > 1 || !group.leader->wanted.empty())
     return "its members are changing";

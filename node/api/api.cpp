@@ -95,7 +95,7 @@ Api::Api(net::asio::io_context& io, const Config& config, StoreDriver& host, Gat
       started_at_(std::chrono::system_clock::now()),
       ticker_(io),
       paused_batches_(std::make_shared<net::Turns>(io)),
-      health_(io, config, host, *services.find<GroupsService>()),
+      health_(io, config, host, services, leadership),
       catch_up_(host, *services.find<GroupsService>()) {
   events_.watch([this](const EventLine& line) {
     if (watched()) send(R"({"event":)" + event_json(line) + "}");

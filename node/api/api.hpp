@@ -197,6 +197,7 @@ class Api final : public Streams {
   // health_handlers.cpp. The guards answer with a refusal, or else call `then`.
   [[nodiscard]] std::string obstacle_to_restart(const HealthMonitor::Health& health) const;
   [[nodiscard]] std::vector<NodeId> connected_members() const;
+  [[nodiscard]] std::vector<NodeId> working_members() const;  // connected, and able to write
   void guard_placement(groups::Wish wish, const net::HttpAnswer& answer,
                        const std::function<void(groups::Wish)>& then);
   void guard_removal(const MemberChange& change, const net::HttpAnswer& answer,

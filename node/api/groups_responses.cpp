@@ -115,22 +115,23 @@ Json cluster_json(const Overview& all, NodeId of_store, const std::vector<Member
           {"nodes", std::move(nodes)}};
 }
 
-Json health_json(const std::optional<groups::ClusterHealth>& health) {
+Json health_json(const std::optional<Assessment>& health) {
   constexpr std::size_t most_problems = 10;
   Json json{{"healthy", nullptr},
             {"failures_tolerated", nullptr},
             {"desired_replicas", nullptr},
-            {"problems", Json::array()}};
+            {"problems", Json::array()},
+            {"by_service", Json::object()}};
   if (!health) return json;
   json["healthy"] = health->is_healthy();
   json["failures_tolerated"] = health->failures_tolerated;
   if (health->policy.is_set()) json["desired_replicas"] = health->policy.replicas;
+  for (const auto& [service, figure] : health->by_service) json["by_service"][service] = figure;
   const std::size_t count = health->problems.size();
   for (std::size_t i = 0; i < std::min(count, most_problems); ++i)
     json["problems"].push_back(health->problems[i]);
   if (count > most_problems)
-    json["problems"].push_back("other groups with problems: " +
-                               std::to_string(count - most_problems));
+    json["problems"].push_back("further problems: " + std::to_string(count - most_problems));
   return json;
 }
 

@@ -4,12 +4,12 @@
 #include <optional>
 #include <vector>
 
-#include "core/groups/cluster_health.hpp"
 #include "core/groups/placement.hpp"
 #include "core/groups/shard_map.hpp"
 #include "net/http/server.hpp"
 #include "node/config/config.hpp"
 #include "node/config/json.hpp"
+#include "node/store/assessment.hpp"
 
 namespace lockstep::node {
 
@@ -25,7 +25,7 @@ struct Overview {
                                 const std::vector<Member>& members,
                                 const std::vector<NodeId>& reached);
 // The fields are null if the health is unknown.
-[[nodiscard]] Json health_json(const std::optional<groups::ClusterHealth>& health);
+[[nodiscard]] Json health_json(const std::optional<Assessment>& health);
 [[nodiscard]] net::HttpResponse no_map();
 
 }  // namespace lockstep::node

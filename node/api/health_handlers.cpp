@@ -5,23 +5,20 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/groups/replica_controller.hpp"
 #include "node/api/api.hpp"
 #include "node/services/answers.hpp"
 
 namespace lockstep::node {
 namespace {
 
-net::HttpResponse majority_refusal(const groups::ClusterHealth& health, groups::GroupId id) {
-  const groups::GroupHealth& group = *health.groups.find(id);
+net::HttpResponse majority_refusal(const Endangered& group) {
   std::string missing;
-  for (const NodeId node : group.voters) {
-    if (!groups::is_among(group.current, node))
-      missing += fmt::format("{}{}", missing.empty() ? "" : ", ", node.value());
-  }
+  for (const NodeId node : group.missing)
+    missing += fmt::format("{}{}", missing.empty() ? "" : ", ", node.value());
   const std::string advice =
       missing.empty() ? "first give it a replica on another member with lockstepctl groups add"
-                      : "first start these members and let them catch up: " + missing;
+                      : "first start these members and let them catch up: " + missing +
+                            "; lockstepctl status says why a running member does not count";
   return refused(409, fmt::format("group {} would have no majority; {}", group.label, advice));
 }
 
@@ -60,6 +57,13 @@ std::vector<NodeId> Api::connected_members() const {
   return reached;
 }
 
+std::vector<NodeId> Api::working_members() const {
+  std::vector<NodeId> working = connected_members();
+  if (const HealthMonitor::Health& health = health_.latest())
+    std::erase_if(working, [&](NodeId id) { return groups::is_among(health->unwritable, id); });
+  return working;
+}
+
 void Api::show_status(Exchange& exchange) {
   const auto show = [this, answer = exchange.answer](const HealthMonitor::Health& /*now_latest*/) {
     answer({200, "application/json", status_json(), {}});
@@ -83,11 +87,7 @@ void Api::show_cluster(Exchange& exchange) {
 }
 
 std::string Api::obstacle_to_restart(const HealthMonitor::Health& health) const {
-  if (health) {
-    // Waiting does not help a cluster that was set up without redundancy.
-    if (health->failures_tolerated > 0 || health->is_healthy()) return {};
-    return "no more members may fail: " + health->problems.front();
-  }
+  if (health) return health->obstacle_to_restart;
   const std::vector<NodeId> reached = connected_members();
   for (const Seat& voter : driver_.raft().configuration().voters) {
     if (!groups::is_among(reached, voter.node))
@@ -115,8 +115,7 @@ void Api::guard_placement(groups::Wish wish, const net::HttpAnswer& answer,
     if (health) {
       if (health->map.groups.empty()) return answer(no_map());
       choose_hosts(wish, *health);
-      if (const auto group = groups::group_endangered_by(*health, wish))
-        return answer(majority_refusal(*health, *group));
+      if (const auto group = endangered_by(*health, wish)) return answer(majority_refusal(*group));
     }
     health_.ensure_policy(
         [wish, answer, then](bool is_set) { is_set ? then(wish) : answer(no_map()); });
@@ -143,8 +142,8 @@ void Api::guard_removal(const MemberChange& change, const net::HttpAnswer& answe
       if (health_.has_map() && health->map.groups.empty()) return answer(no_map());
       if (!health->system().leader)
         return answer(answers::failed("the group store has no leader; it is safe to retry"));
-      if (const auto group = groups::group_endangered_by_removal(*health, leaving, joining))
-        return answer(majority_refusal(*health, *group));
+      if (const auto group = endangered_by_removal(*health, leaving, joining))
+        return answer(majority_refusal(*group));
       // The controller replaces the replicas of a dead learner after its removal.
       if (health->policy.is_set())
         std::erase_if(removed, [&](NodeId id) { return !groups::is_among(health->answered, id); });

@@ -111,7 +111,7 @@ void Api::change_members(Exchange& exchange) {
     return answer(response_of(kv::ChangeRefused{raft::NoChange::unnamed}));
   const MemberChange& wish = std::get<MemberChange>(change);
   const raft::Configuration& is = driver_.raft().configuration();
-  const std::string objection = objection_to(wish, is, driver_.members(), connected_members());
+  const std::string objection = objection_to(wish, is, driver_.members(), working_members());
   if (!objection.empty()) return answer(refused(409, objection));
   std::vector<std::string> keys;
   Json join = Json::array();

@@ -110,11 +110,16 @@ void add_peers(Exposition& out, StoreDriver& host) {
 
 void add_health(Exposition& out, const HealthMonitor::Health& health) {
   out.metric("lockstep_cluster_failures_tolerated", "gauge",
-             "How many more members may fail before a group loses its majority.");
+             "How many more members may fail before the writes of some service stop.");
   if (health) out.value(static_cast<double>(health->failures_tolerated));
   out.metric("lockstep_cluster_healthy", "gauge",
-             "1 if every group has its desired replicas, and all of them have caught up.");
+             "1 if all desired replicas make progress, and no service has a problem.");
   if (health) out.value(health->is_healthy() ? 1.0 : 0.0);
+  out.metric("lockstep_service_failures_tolerated", "gauge",
+             "How many more members may fail before the writes of the service stop.");
+  if (!health) return;
+  for (const auto& [service, figure] : health->by_service)
+    out.value(static_cast<double>(figure), fmt::format(R"(service="{}")", service));
 }
 
 void add_process(Exposition& out, std::chrono::system_clock::time_point started) {
@@ -149,6 +154,8 @@ std::string Api::metrics_text() const {
   out.value(static_cast<double>(store_.bytes_on_disk()));
   out.metric("lockstep_wal_has_room", "gauge", "0 while the disk is full and writes are refused.");
   out.value(driver_.is_full() ? 0 : 1);
+  out.metric("lockstep_disk_stalled", "gauge", "1 while writes to the disk hang or fail.");
+  out.value(driver_.disk_monitor().problem(net::now()).empty() ? 0 : 1);
   if (const auto free = driver_.free_bytes()) {
     out.metric("lockstep_disk_free_bytes", "gauge", "Free space on the data directory's disk.");
     out.value(static_cast<double>(*free));

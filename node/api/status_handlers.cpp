@@ -134,6 +134,7 @@ std::string Api::status_json() const {
              {{"sync_p50_ms", sync.quantile_ms(0.5)},
               {"sync_p99_ms", sync.quantile_ms(0.99)},
               {"room", !driver_.is_full()},
+              {"stalled", !driver_.disk_monitor().problem(net::now()).empty()},
               {"delay_ms", driver_.disk_delay().milliseconds()}}},
             {"members", std::move(members)},
             {"kv",
@@ -186,6 +187,7 @@ net::HttpResponse Api::ready(const Request& request) const {
   const std::string waits = driver_.membership().waits_for(driver_.raft());
   const bool leader = driver_.raft().leader() != nobody && waits.empty();
   const bool room = !driver_.is_full();
+  const std::string stall = driver_.disk_monitor().problem(net::now());
   const bool behind = is_left_behind();
   const auto line = [](bool good, const char* what, const char* yes, const char* no) {
     return fmt::format("[{}] {}: {}\n", good ? '+' : '-', what, good ? yes : no);
@@ -196,13 +198,14 @@ net::HttpResponse Api::ready(const Request& request) const {
   const bool takes_posts = !replicated || messages->leader();
   const std::optional<bool> routes = service().reaches_groups();
   const std::string& awaited = catch_up_.awaited();
-  const bool good = leader && room && !behind && !retired_ && takes_posts &&
+  const bool good = leader && room && stall.empty() && !behind && !retired_ && takes_posts &&
                     routes.value_or(true) && awaited.empty();
   std::string text = good ? "ready\n" : "not ready\n";
   if (request.parameter("verbose") != nullptr || !good) {
     text = line(leader, "leader", "known",
                 ("none known" + (waits.empty() ? "" : ": " + waits)).c_str()) +
-           line(room, "disk", "has room", "full: writes are rejected") +
+           line(room && stall.empty(), "disk", "has room",
+                room ? stall.c_str() : "full: writes are rejected") +
            line(!behind, "log", "keeps up", "behind the leader and not catching up") +
            line(!retired_, "running", "yes", "shutting down");
     if (replicated) text += line(takes_posts, "messages", "leader known", "no leader known");

@@ -15,6 +15,7 @@
 #include "net/transport/transport.hpp"
 #include "node/config/config.hpp"
 #include "node/services/reconfiguration_vote.hpp"
+#include "node/services/service_health.hpp"
 #include "node/telemetry/exposition.hpp"
 
 namespace lockstep::node {
@@ -63,6 +64,8 @@ class Service {
   // The node ends: an office is handed over.
   virtual void lay_down() {}
 
+  // Called for every health poll, so it must not wait for a disk.
+  [[nodiscard]] virtual ServiceHealth health() const = 0;
   virtual void add_metrics(Exposition& out) const = 0;
   // What the streams hear twice a second: {"NAME":{…}}, or nothing.
   [[nodiscard]] virtual std::string stream_text() = 0;

@@ -199,6 +199,15 @@ std::string GroupsService::label_of(groups::GroupId group) const {
   return label.empty() ? fmt::format("#{}", group.value()) : label;
 }
 
+// The replicas are in the groups::HealthReport. They hold the calendar's data too.
+ServiceHealth GroupsService::health() const {
+  ServiceHealth health{.service = kind};
+  if (node_.config.listen_agenda && !is_founded())
+    health.problems.emplace_back(
+        "the calendar needs a sharded cluster; run lockstepctl shard, or remove listen.agenda");
+  return health;
+}
+
 void GroupsService::add_metrics(Exposition& out) const {
   if (!runs()) return;
   const auto each = [&](const char* name, const char* help, const auto& value_of) {

@@ -62,6 +62,7 @@ class GroupsService final : public Service, public ServiceDriver<groups::Node> {
   [[nodiscard]] std::optional<ReconfigurationVote> opinion(RosterNumber roster,
                                                            const Seats& next) override;
   void lay_down() override;
+  [[nodiscard]] ServiceHealth health() const override;
   void add_metrics(Exposition& out) const override;
   [[nodiscard]] std::string stream_text() override { return {}; }
   void tell(Streams& streams) override { streams_ = &streams; }

@@ -15,17 +15,32 @@ constexpr Duration health_interval = seconds(1);
 constexpr Duration health_interval_in_change = milliseconds(200);
 // Anybody may ask for a poll, so requests share one.
 constexpr Duration shortest_health_interval = milliseconds(50);
+// A busy member may answer later than an election timeout now and then.
+constexpr Duration shortest_poll_timeout = seconds(1);
+// Polls overtake queued entries, so that a busy link does not look cut.
+constexpr std::size_t largest_express_report = 4096;
+// Set in the number of a round: the asker understands a MemberReport. An older member echoes the
+// number with a groups::HealthReport, and never sets this bit itself.
+constexpr std::uint64_t wants_details = std::uint64_t{1} << 63;
+
+std::optional<MemberReport> decode_report(std::string_view bytes) {
+  if (auto report = wire::decode<MemberReport>(bytes)) return report;
+  if (auto older = wire::decode<groups::HealthReport>(bytes))
+    return MemberReport{*std::move(older), std::nullopt};
+  return std::nullopt;
+}
 
 }  // namespace
 
 HealthMonitor::HealthMonitor(net::asio::io_context& io, const Config& config, StoreDriver& driver,
-                             GroupsService& groups)
+                             const ServiceRegistry& services, const Leadership* leadership)
     : config_(config),
       driver_(driver),
-      groups_(groups),
+      groups_(*services.find<GroupsService>()),
+      reporter_(config, driver, services, leadership),
       next_round_(io),
       last_began_(net::now()),
-      last_round_(net::true_random() / 2) {
+      last_round_(wants_details | (net::true_random() / 4)) {
   driver_.on_health([this](NodeId from, const HealthPoll& poll) { hear(from, poll); });
   schedule(health_interval_in_change);
 }
@@ -61,48 +76,76 @@ void HealthMonitor::begin_round() {
   next_begins_ = {};
   schedule(health_interval);
   const std::uint64_t number = ++last_round_;
-  Round fresh{net::asio::steady_timer(next_round_.get_executor()), std::exchange(waiting_, {})};
+  Round fresh{net::asio::steady_timer(next_round_.get_executor()), std::exchange(waiting_, {}),
+              last_began_};
   Round& round = rounds_.emplace(number, std::move(fresh)).first->second;
   const raft::Raft& raft = driver_.raft();
   round.is_assessable = raft.configured_at() != raft::LogIndex();
   round.reports[config_.id] = own_report();
-  for (const net::PeerStatus& peer : driver_.transport().status()) {
-    const auto& learners = raft.configuration().learners;
-    const auto is_peer = [&](const Seat& seat) { return seat.node == peer.id; };
-    // An unsharded cluster may have hundreds of learners, and depends on none of them.
-    if (!peer.connected || (!has_map() && std::any_of(learners.begin(), learners.end(), is_peer)))
-      continue;
+  for (const net::PeerStatus& peer : polled_peers()) {
+    if (!peer.connected) continue;
     const std::uint32_t level = std::max(raft.level(), driver_.membership().level_of(peer.id));
     if (level < raft::redundancy_level) round.is_assessable = false;
     round.awaited.insert(peer.id);
   }
   if (!round.is_assessable || round.awaited.empty()) return end_round(number);
-  for (const NodeId peer : round.awaited) driver_.send(peer, HealthPoll{number, std::nullopt});
-  round.deadline.expires_after(std::chrono::nanoseconds(raft.config().election_timeout_high.ns()));
+  for (const NodeId peer : round.awaited) {
+    unanswered_since_.emplace(peer, round.began);
+    driver_.send(peer, HealthPoll{number, std::nullopt}, net::Channel::express);
+  }
+  const Duration timeout = std::max(raft.config().election_timeout_high, shortest_poll_timeout);
+  round.deadline.expires_after(std::chrono::nanoseconds(timeout.ns()));
   round.deadline.async_wait([this, number](const net::ErrorCode& error) {
     if (!error) end_round(number);
   });
 }
 
-groups::HealthReport HealthMonitor::own_report() const {
-  groups::HealthReport report = groups::health_report_of(
-      net::now(), driver_.raft(), groups_.runs() ? &groups_.machine() : nullptr);
-  report.is_writable = !is_retired_ && !driver_.is_full();
-  report.is_coordinator = config_.groups.is_coordinator;
+// An unsharded cluster may have hundreds of learners, and depends on none of them.
+std::vector<net::PeerStatus> HealthMonitor::polled_peers() const {
+  std::vector<net::PeerStatus> peers = driver_.transport().status();
+  if (has_map()) return peers;
+  const auto& learners = driver_.raft().configuration().learners;
+  std::erase_if(peers, [&](const net::PeerStatus& peer) {
+    return std::any_of(learners.begin(), learners.end(),
+                       [&](const Seat& seat) { return seat.node == peer.id; });
+  });
+  return peers;
+}
+
+MemberReport HealthMonitor::own_report() {
+  const Instant now = net::now();
+  MemberReport report = reporter_.report(now);
+  for (const net::PeerStatus& peer : polled_peers()) {
+    const auto asked = unanswered_since_.find(peer.id);
+    const bool is_silent =
+        asked != unanswered_since_.end() && now >= asked->second + stall_timeout(config_.kv.raft);
+    if (!peer.connected || is_silent) report.details->unreached.push_back(peer.id);
+  }
+  if (latest_) report.details->lowest = latest_->lowest;
   return report;
 }
 
+void HealthMonitor::answer(NodeId to, std::uint64_t round) {
+  const MemberReport report = own_report();
+  std::string encoded;
+  if ((round & wants_details) != 0)
+    wire::encode(report, encoded);
+  else
+    wire::encode(report.replicas, encoded);
+  const auto channel =
+      encoded.size() <= largest_express_report ? net::Channel::express : net::Channel::reliable;
+  driver_.send(to, HealthPoll{round, std::move(encoded)}, channel);
+}
+
 void HealthMonitor::hear(NodeId from, const HealthPoll& poll) {
-  if (!poll.report) {
-    std::string encoded;
-    wire::encode(own_report(), encoded);
-    return driver_.send(from, HealthPoll{poll.round, std::move(encoded)});
-  }
+  if (!poll.report) return answer(from, poll.round);
   const auto round = rounds_.find(poll.round);
   if (round == rounds_.end() || round->second.awaited.erase(from) == 0) return;
+  // No leader can be elected over a link that is always slower than this.
+  if (net::now() <= round->second.began + config_.kv.raft.election_timeout_high)
+    unanswered_since_.erase(from);
   // A member with an unreadable report counts as failed.
-  if (auto report = wire::decode<groups::HealthReport>(*poll.report))
-    round->second.reports[from] = *std::move(report);
+  if (auto report = decode_report(*poll.report)) round->second.reports[from] = *std::move(report);
   if (round->second.awaited.empty()) end_round(poll.round);
 }
 
@@ -123,7 +166,7 @@ void HealthMonitor::end_round(std::uint64_t number) {
     latest_round_ = number;
     latest_.reset();
     if (round.mapped().is_assessable)
-      latest_ = groups::assess_health(round.mapped().reports, assumed_policy());
+      latest_ = assess_cluster(round.mapped().reports, assumed_policy());
     if (latest_ && has_controller()) control(*latest_);
   }
   for (const Then& then : round.mapped().waiting) then(latest_);

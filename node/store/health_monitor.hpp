@@ -9,8 +9,9 @@
 #include <set>
 #include <vector>
 
-#include "core/groups/cluster_health.hpp"
+#include "node/store/assessment.hpp"
 #include "node/store/driver.hpp"
+#include "node/store/health_reporter.hpp"
 
 namespace lockstep::node {
 
@@ -19,11 +20,11 @@ class GroupsService;
 class HealthMonitor {
  public:
   // Empty at feature level 1, and while a running member is too old to report its replicas.
-  using Health = std::optional<groups::ClusterHealth>;
+  using Health = std::optional<Assessment>;
   using Then = std::function<void(const Health&)>;
 
   HealthMonitor(net::asio::io_context& io, const Config& config, StoreDriver& driver,
-                GroupsService& groups);
+                const ServiceRegistry& services, const Leadership* leadership);
 
   // Calls back later, with the result of a poll that begins after this call.
   void assess(Then then);
@@ -31,15 +32,15 @@ class HealthMonitor {
   // Calls back when the map has a replica policy, or needs none at this level. False: the map group
   // did not answer.
   void ensure_policy(const std::function<void(bool)>& then);
-  // This member is shutting down, so the others must not count on it.
-  void retire() { is_retired_ = true; }
+  void retire() { reporter_.retire(); }
   [[nodiscard]] bool has_map() const;
 
  private:
   struct Round {
     net::asio::steady_timer deadline;
     std::vector<Then> waiting;
-    groups::HealthReports reports = {};
+    Instant began;
+    MemberReports reports = {};
     std::set<NodeId> awaited = {};
     bool is_assessable = true;
   };
@@ -49,13 +50,16 @@ class HealthMonitor {
   void hear(NodeId from, const HealthPoll& poll);
   void end_round(std::uint64_t number);
   void control(const groups::ClusterHealth& health);
-  [[nodiscard]] groups::HealthReport own_report() const;
+  void answer(NodeId to, std::uint64_t round);
+  [[nodiscard]] MemberReport own_report();
+  [[nodiscard]] std::vector<net::PeerStatus> polled_peers() const;
   [[nodiscard]] std::optional<groups::ReplicaPolicy> assumed_policy() const;
   [[nodiscard]] bool has_controller() const;
 
   const Config& config_;
   StoreDriver& driver_;
   GroupsService& groups_;
+  HealthReporter reporter_;
   net::asio::steady_timer next_round_;
   Instant last_began_, next_begins_;
   std::vector<Then> waiting_;  // for the next round
@@ -63,7 +67,8 @@ class HealthMonitor {
   std::uint64_t last_round_;        // begins at random, so that no answer predates a restart
   std::uint64_t latest_round_ = 0;  // gave latest_
   Health latest_;
-  bool is_retired_ = false;
+  // For each peer, the first poll since its latest timely answer.
+  std::map<NodeId, Instant> unanswered_since_;
   bool is_controlling_ = false;  // a step is under way
 };
 

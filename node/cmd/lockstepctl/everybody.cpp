@@ -50,8 +50,8 @@ void print_columns(const std::vector<std::vector<std::string>>& rows) {
   }
 }
 
-void print_as_json(const std::vector<Said>& members,
-                   const std::vector<std::string>& disagreements) {
+void print_as_json(const std::vector<Said>& members, const std::vector<std::string>& disagreements,
+                   const std::string& more) {
   std::string list, lines;
   for (const Said& said : members) {
     list += fmt::format(
@@ -61,9 +61,9 @@ void print_as_json(const std::vector<Said>& members,
   }
   for (const std::string& line : disagreements)
     lines += (lines.empty() ? "" : ",") + json_text(line);
-  fmt::print(R"({{"members":[{}],"disagreements":[{}]}})"
+  fmt::print(R"({{"members":[{}],"disagreements":[{}]{}}})"
              "\n",
-             list, lines);
+             list, lines, more);
 }
 
 }  // namespace lockstep::ctl

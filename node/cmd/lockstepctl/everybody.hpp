@@ -27,6 +27,8 @@ struct Said {
   std::string json;  // as it came; empty: nothing, and `why`
   std::string why;
 };
-void print_as_json(const std::vector<Said>& members, const std::vector<std::string>& disagreements);
+// `more`: further fields, each after a comma.
+void print_as_json(const std::vector<Said>& members, const std::vector<std::string>& disagreements,
+                   const std::string& more = {});
 
 }  // namespace lockstep::ctl

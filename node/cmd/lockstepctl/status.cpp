@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "node/cmd/lockstepctl/cluster.hpp"
@@ -110,34 +111,67 @@ void print_table(const std::vector<Row>& rows, const std::vector<std::string>& l
   for (const std::string& line : lines) fmt::print("{}\n", line);
 }
 
-void print_json(const std::vector<Row>& rows, const std::vector<std::string>& lines) {
+bool is_worse(const nlohmann::json& health, const nlohmann::json& other) {
+  const auto rank = [](const nlohmann::json& one) {
+    const auto figure = one.value("failures_tolerated", nlohmann::json());
+    return std::pair(figure.is_number_unsigned() ? figure.get<std::uint64_t>() : UINT64_MAX,
+                     one.value("healthy", nlohmann::json()) == true);
+  };
+  return other.is_null() || rank(health) < rank(other);
+}
+
+// The health in a member's status can be a second old, so all members are asked to poll again.
+// Returns the worst answer, preferring the leader's, or null if all members run an older version.
+nlohmann::json lowest_health(const Common& common, const std::vector<Row>& rows) {
+  std::vector<const Status*> asked;
+  std::vector<Question> questions;
+  for (const bool leads : {true, false}) {
+    for (const Row& row : rows) {
+      if (!row.status || (row.status->role == "leader") != leads) continue;
+      asked.push_back(&*row.status);
+      questions.push_back({.place = row.server.place, .target = "/v1/status?fresh"});
+    }
+  }
+  nlohmann::json lowest;
+  if (asked.empty()) return lowest;
+  const std::vector<Answer> answers = ask(questions, common.timeout, common.timeout);
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    const std::string& body = answers[i].status == 200 ? answers[i].body : asked[i]->json;
+    auto json = nlohmann::json::parse(body, nullptr, false);
+    if (!json.contains("health") || !json["health"].is_object()) continue;
+    if (!is_worse(json["health"], lowest)) continue;
+    lowest = std::move(json["health"]);
+    lowest["member"] = asked[i]->id;
+  }
+  return lowest;
+}
+
+void print_json(const std::vector<Row>& rows, const std::vector<std::string>& lines,
+                const nlohmann::json& health) {
   std::vector<Said> members;
   for (const Row& row : rows)
     members.push_back({row.server, row.status ? row.status->json : "", row.why});
-  print_as_json(members, lines);
+  print_as_json(members, lines, R"(,"health":)" + health.dump());
 }
 
-// The health in a member's status can be a second old, so one member is asked to poll again.
-void print_health(const Common& common, const std::vector<Row>& rows) {
-  const Row* asked = nullptr;
-  for (const Row& row : rows) {
-    if (row.status && (asked == nullptr || row.status->role == "leader")) asked = &row;
-  }
-  if (asked == nullptr) return;
-  const Answer answer =
-      ask({.place = asked->server.place, .target = "/v1/status?fresh"}, common.timeout);
-  auto json = nlohmann::json::parse(answer.body, nullptr, false);
-  if (!json.contains("health") || !json["health"].is_object()) return;  // an older version
-  auto& health = json["health"];
-  if (!health["failures_tolerated"].is_number())
+void print_health(nlohmann::json health) {
+  if (health.is_null()) return;
+  const nlohmann::json figure = health["failures_tolerated"];
+  if (!figure.is_number())
     return fmt::print(
         "redundancy unknown: the cluster is not bootstrapped, or is being upgraded\n");
   fmt::print("{}: {} more {} may fail\n", health["healthy"] == true ? "healthy" : "not healthy",
-             health["failures_tolerated"].dump(),
-             health["failures_tolerated"] == 1 ? "member" : "members");
+             figure.dump(), figure == 1 ? "member" : "members");
   for (const auto& problem : health["problems"]) {
     if (problem.is_string()) fmt::print("  {}\n", node::one_line(problem.get<std::string>()));
   }
+  const nlohmann::json& services = health["by_service"];
+  const auto differs = [&](const nlohmann::json& one) { return one != figure; };
+  if (!services.is_object() || std::none_of(services.begin(), services.end(), differs)) return;
+  std::string list;
+  for (const auto& one : services.items())
+    list += fmt::format("{}{} {}", list.empty() ? "" : ", ", one.key(), one.value().dump());
+  fmt::print("  failures tolerated by each service: {}\n", node::one_line(list));
 }
 
 int status(const Common& common) {
@@ -150,8 +184,9 @@ int status(const Common& common) {
   const Leadership leadership = leadership_of(said);
   if (lines.empty() && !common.json && !leadership.agreed.empty()) lines = {leadership.agreed};
   lines.insert(lines.end(), leadership.disagreements.begin(), leadership.disagreements.end());
-  common.json ? print_json(rows, lines) : print_table(rows, lines);
-  if (!common.json) print_health(common, rows);
+  const nlohmann::json health = lowest_health(common, rows);
+  common.json ? print_json(rows, lines, health) : print_table(rows, lines);
+  if (!common.json) print_health(health);
   const bool led = std::any_of(rows.begin(), rows.end(),
                                [](const Row& row) { return row.status && row.status->leader; });
   return led ? exit_ok : exit_failed;

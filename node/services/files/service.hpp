@@ -5,6 +5,7 @@
 #include "node/services/files/api.hpp"
 #include "node/services/files/driver.hpp"
 #include "node/services/service.hpp"
+#include "node/system/probe.hpp"
 
 namespace lockstep::node {
 
@@ -30,6 +31,7 @@ class FilesService final : public Service {
     if (level >= 3) api_.allow_subfolders();
   }
 
+  [[nodiscard]] ServiceHealth health() const override;
   void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
   [[nodiscard]] std::string stream_text() override;
   void tell(Streams& streams) override;
@@ -38,8 +40,11 @@ class FilesService final : public Service {
   // Queries and hits between two statuses; a browser that draws more than that does nothing else.
   static constexpr int most_streamed = 200;
 
+  [[nodiscard]] static Probe probe_of(const std::string& folder);
+
   FilesDriver host_;
   FilesApi api_;
+  Probe folder_probe_ = probe_of(host_.file_store().folder());
   int streamed_ = 0;
 };
 

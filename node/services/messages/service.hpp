@@ -36,6 +36,7 @@ class MessagesService final : public Service {
   [[nodiscard]] std::optional<ReconfigurationVote> opinion(RosterNumber roster,
                                                            const Seats& next) override;
 
+  [[nodiscard]] ServiceHealth health() const override;
   void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
   [[nodiscard]] std::string stream_text() override;
   void tell(Streams& streams) override;
