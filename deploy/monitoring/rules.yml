@@ -103,16 +103,22 @@ groups:
 
       # A cluster that was set up without redundancy is healthy, and does not fire this alert.
       - alert: LockstepNoFailureTolerated
-        expr: max by (job) (lockstep_cluster_failures_tolerated) == 0 and max by (job) (lockstep_cluster_healthy) == 0
+        expr: min by (job) (lockstep_cluster_failures_tolerated) == 0 and min by (job) (lockstep_cluster_healthy) == 0
         for: 5m
         labels: {severity: critical}
         annotations: {summary: "No more members of {{ $labels.job }} may fail."}
 
       - alert: LockstepRedundancyDegraded
-        expr: max by (job) (lockstep_cluster_healthy) == 0
+        expr: min by (job) (lockstep_cluster_healthy) == 0
         for: 15m
         labels: {severity: warning}
-        annotations: {summary: "A group of {{ $labels.job }} lacks a replica that has caught up."}
+        annotations: {summary: "A replica, link or service of {{ $labels.job }} has a problem; run lockstepctl status."}
+
+      - alert: LockstepDiskStalled
+        expr: lockstep_disk_stalled == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "Writes to the disk of {{ $labels.instance }} hang or fail."}
 
       # A snapshot stands beside the log that it replaces.
       - alert: LockstepDiskLowSpace

@@ -150,6 +150,28 @@ def check_failures(cluster, ctl):
         until(lambda: status(cluster, leader).get("leader") is None)
 
 
+def check_hidden_faults(cluster):
+    leader = settle(cluster)
+    first, second = (node for node in cluster.api if node != leader)
+
+    def shows(name, node, value):
+        return until(lambda: scrape(cluster.api).get(f'{name}{{job="lockstep",instance="n{node}",}}') == value)
+
+    # Members of an older version report different figures, so the lowest one has to count.
+    lowest = [{"series": f'lockstep_cluster_{name}{{job="lockstep",instance="n{node}"}}',
+               "values": f"{int(node == leader)}+0x{MINUTES}"}
+              for name in ("healthy", "failures_tolerated") for node in (leader, second)]
+    play("one member's figure is enough", lowest, {
+        f'ALERTS{{alertstate="firing",alertname="Lockstep{name}"}}': True
+        for name in ("NoFailureTolerated", "RedundancyDegraded")})
+    with fires(cluster.api, "DiskStalled", "NoFailureTolerated"):
+        order(cluster, first, {"disk_delay_ms": 8000})
+        shows("lockstep_disk_stalled", first, 1)
+        shows("lockstep_cluster_healthy", leader, 0)
+    order(cluster, first, {"clear": True})
+    shows("lockstep_cluster_healthy", leader, 1)
+
+
 def alone(program, folder, *words):
     folder.mkdir()
     return Cluster(program, folder, size=1, words=lambda node: [str(word) for word in words])
@@ -197,6 +219,7 @@ def main():
         with Cluster(build / "lockstepd", folder, words=lambda node: words) as cluster:
             well = check_well(cluster)
             check_slowness(cluster)
+            check_hidden_faults(cluster)
             check_failures(cluster, Ctl(build / "lockstepctl", cluster.api.values()))
         check_room(build / "lockstepd", folder)
         check_dashboard(well + check_certificate(build / "lockstepd", folder))

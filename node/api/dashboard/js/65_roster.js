@@ -38,6 +38,12 @@ function healthText(health) {
   const figure = `${health.healthy ? 'Healthy' : 'Not healthy'}: ${counted(health.failures_tolerated, 'more member')} may fail.`;
   return [figure, ...health.problems.slice(0, 3).map((problem) => `${capital(problem)}.`)].join(' ');
 }
+// The worst health that a member reports; among equals, that of the teller.
+function lowestHealth(teller, now) {
+  const others = watched().filter((m) => m.fresh(now) && m.roster.said?.cluster_id === teller.roster.said.cluster_id);
+  const known = [teller, ...others].map((m) => m.status.health).filter((health) => typeof health?.failures_tolerated === 'number');
+  return known.sort((a, b) => a.failures_tolerated - b.failures_tolerated || a.healthy - b.healthy)[0];
+}
 function prospectOf(seat, roster) {
   if (!seat.counts) return 'returned with a different data directory: does not count yet';
   if (seat.role === 'coming') return 'in the new configuration only';
@@ -64,7 +70,7 @@ function drawRoster(now) {
   const stale = age > staleAfter + pollEvery;
   const verdict = rosterVerdict(roster, now);
   say(byId('roster-verdict'), (stale ? 'Last known. ' : '') + verdict.text);
-  const health = teller.status.health;
+  const health = lowestHealth(teller, now);
   say(byId('roster-health'), stale ? '' : healthText(health));
   put(byId('roster-headline'), 'data-tone', stale ? 'wait' : verdict.tone === 'good' && health?.healthy === false ? 'pending' : verdict.tone);
   list(byId('roster-notes'), rosterNotes(roster, now), (note) => note, (note) => make('li', {}, note));
