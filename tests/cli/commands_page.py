@@ -24,7 +24,9 @@ def help_of(program, word):
         if not path.exists():
             return None
     text = subprocess.run([path, *words, "--help"], capture_output=True, text=True, check=True).stdout
-    # The keys of a node are docs/reference/configuration.md's.
+    # docs/reference/configuration.md has the keys and exit codes of a node.
+    if word == "node":
+        text = text.partition("Exit codes:\n")[0]
     text = re.sub(r"Configuration keys, as flags.*?\n\n", "", text, flags=re.S)
     return text.partition("Exit codes:\n")[2] if word == "Exit codes" else text
 
