@@ -6,7 +6,8 @@ commands_test.py PROGRAM [PAGE…]    PROGRAM: build/lockstep, with lockstepd an
 All blocks of a page run in one shell, in order, in a copy of the checkout that is built already, with a /tmp and a
 loopback network of their own (reader.sh). Each command ends with 0. Where a block of text follows, it is what they
 print: `…` stands for whatever a line, or the lines, say there. What needs a package that is not installed is told and
-left out. Scenarios are valid, and options that the text names beside a command stand in its --help.
+left out. A block of Python that begins with `# NAME.py` is saved under that name first.
+Scenarios are valid, and options that the text names beside a command stand in its --help.
 """
 
 import concurrent.futures
@@ -52,7 +53,7 @@ def own_space():
 def checkout(folder, programs, blocks):
     """What a reader has who has built everything, but for the sources; and the blocks as files."""
     made = shutil.ignore_patterns("__pycache__", "runs", "sweeps", "fuzz")
-    for name in ("docs", "deploy", "plots", "results", "scenarios", "tools"):
+    for name in ("docs", "deploy", "plots", "results", "scenarios", "sdk", "tools"):
         shutil.copytree(ROOT / name, folder / name, ignore=made)
     for name in ("lockstep", "LICENSE"):
         shutil.copy(ROOT / name, folder)
@@ -107,6 +108,9 @@ def follow(checks, space, programs, page):
     with tempfile.TemporaryDirectory(prefix="lockstep-pages-") as name:
         folder = pathlib.Path(name)
         checkout(folder, programs, commands)
+        for block in page.blocks:
+            if block.tag == "python" and (named := re.match(r"# (\w+\.py)\n", block.text)):
+                (folder / named[1]).write_text(block.text)
         with open(folder / "notes/said", "w") as said:
             process = subprocess.Popen([*space, "bash", str(HERE / "reader.sh"), name, str(programs)],
                                        stdin=subprocess.DEVNULL, stdout=said, stderr=said)
