@@ -55,17 +55,18 @@ sim_part(sim_scratch COLD FOLDERS hosted/maelstrom/scratch_directory.cpp hosted/
 sim_part(sim_maelstrom COLD FOLDERS hosted/maelstrom hosted/supervisor USES sim_hosted sim_check_external)
 sim_part(sim_service FOLDERS hosted/service USES sim_byzantine core_kv)
 sim_part(sim_hosted FOLDERS hosted USES sim_byzantine sim_service sim_scratch)
-set(python_library ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/lockstep_machine.py)
+set(python_folder ${PROJECT_SOURCE_DIR}/sdk/python)
+file(GLOB python_files CONFIGURE_DEPENDS RELATIVE ${python_folder}
+     ${python_folder}/*.py ${python_folder}/lockstep/*.py ${python_folder}/lockstep/_internal/*.py)
+list(JOIN python_files "," python_names)
+list(TRANSFORM python_files PREPEND ${python_folder}/)
 set(python_example ${PROJECT_SOURCE_DIR}/tools/new/python/ring_election.py)
 set(python_sources ${CMAKE_CURRENT_BINARY_DIR}/python_sources.cpp)
 add_custom_command(
   OUTPUT ${python_sources}
-  DEPENDS hosted/child/lockstep_mailbox.py hosted/child/lockstep_reuse.py hosted/child/lockstep_determinism.py
-          hosted/child/lockstep_isolation.py
-  COMMAND ${CMAKE_COMMAND} -DLIBRARY=${python_library} -DEXAMPLE=${python_example} -DOUTPUT=${python_sources}
-          -P ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/embed.cmake
-  DEPENDS ${python_library} hosted/child/lockstep_inspector.py ${python_example} ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/embed.cmake
-          hosted/child/lockstep_debugger.py hosted/child/lockstep_declarations.py
+  COMMAND ${CMAKE_COMMAND} -DFOLDER=${python_folder} -DFILES=${python_names} -DEXAMPLE=${python_example}
+          -DOUTPUT=${python_sources} -P ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/embed.cmake
+  DEPENDS ${python_files} ${python_example} ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/embed.cmake
   VERBATIM)
 target_sources(lockstep_sim_hosted PRIVATE ${python_sources})
 set_source_files_properties(${python_sources} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)

@@ -1,21 +1,14 @@
-"""Lockstep from Python: runs and sweeps as pandas tables, and their figures. docs/how-to/analyse.md is the manual.
+"""The released name for the calls of the package `lockstep`. New code imports `lockstep`."""
 
-    from plots import lockstep
+import typing
 
-    lockstep.open("results/sweeps/raft-paper_wan_elections").runs
-    lockstep.run("scenarios/raft/leader_partitioned.json", nodes=7).history
-    lockstep.fuzz("vote.py", seeds=range(1, 101)).findings
-
-Whatever is refused raises `Error`, with the line that the command would print. A run that does not pass is a result
-like any other.
-"""
-
-from ..errors import UserError as Error
-from .checks import Check
-from .drawing import Plot, plot
-from .folders import Run, Sweep, open
-from .program import run, sweep
-from .searches import Campaign, Exploration, Finding, explore, fuzz, shrink
+from _lockstep_loader import load
 
 __all__ = ["Campaign", "Check", "Error", "Exploration", "Finding", "Plot", "Run", "Sweep", "explore", "fuzz", "open",
            "plot", "run", "shrink", "sweep"]
+
+if typing.TYPE_CHECKING:
+    from lockstep import (Campaign, Check, Error, Exploration, Finding, Plot, Run, Sweep, explore, fuzz, open, plot,
+                          run, shrink, sweep)
+else:
+    globals().update({name: getattr(load(), name) for name in __all__})

@@ -1,15 +1,30 @@
-# Writes the definitions for embedded.hpp: cmake -DLIBRARY=FILE -DEXAMPLE=FILE -DOUTPUT=FILE -P embed.cmake
-file(READ ${LIBRARY} library)
-file(READ ${CMAKE_CURRENT_LIST_DIR}/lockstep_inspector.py inspector)
-file(READ ${CMAKE_CURRENT_LIST_DIR}/lockstep_debugger.py debugger)
+# Writes the definitions for embedded.hpp: cmake -DFOLDER=sdk/python -DFILES=NAME,... -DEXAMPLE=FILE -DOUTPUT=FILE -P embed.cmake
+set(array_of_lockstep_machine.py python_library)
+foreach(name inspector debugger mailbox reuse determinism)
+  set(array_of_lockstep/_internal/${name}.py python_${name})
+endforeach()
+
+string(REPLACE "," ";" names ${FILES})
+foreach(name ${names})
+  file(READ ${FOLDER}/${name} source)
+  string(MAKE_C_IDENTIFIER file_${name} array)
+  if(DEFINED array_of_${name})
+    set(array ${array_of_${name}})
+  endif()
+  string(APPEND arrays "const char ${array}[] = R\"python(${source})python\";\n")
+  string(APPEND table "{\"${name}\", {${array}, sizeof ${array} - 1}},\n")
+endforeach()
+string(SHA256 hash "${arrays}${table}")
+string(SUBSTRING ${hash} 0 16 hash)
+
 file(READ ${EXAMPLE} example)
 file(WRITE ${OUTPUT} "#include \"sim/hosted/child/embedded.hpp\"
-const char lockstep::child::python_library[] = R\"python(${library})python\";
-const char lockstep::child::python_inspector[] = R\"python(${inspector})python\";
-const char lockstep::child::python_debugger[] = R\"python(${debugger})python\";
-const char lockstep::child::python_example[] = R\"python(${example})python\";
+namespace lockstep::child {
+${arrays}
+constexpr PythonFile table_of_python_files[] = {
+${table}};
+constinit const std::span<const PythonFile> python_files = table_of_python_files;
+const char python_files_hash[] = \"${hash}\";
+const char python_example[] = R\"python(${example})python\";
+}
 ")
-foreach(name mailbox reuse determinism declarations isolation)
-  file(READ ${CMAKE_CURRENT_LIST_DIR}/lockstep_${name}.py source)
-  file(APPEND ${OUTPUT} "const char lockstep::child::python_${name}[] = R\"python(${source})python\";\n")
-endforeach()

@@ -1,17 +1,28 @@
 // Python sources that are compiled into the program (embed.cmake).
 #pragma once
 
+#include <span>
+#include <string_view>
+
 namespace lockstep::child {
 
-extern const char python_library[];    // lockstep_machine.py
-extern const char python_inspector[];  // lockstep_inspector.py
-extern const char python_debugger[];   // lockstep_debugger.py
-extern const char python_example[];    // the ring election, for `bench sim`
+struct PythonFile {
+  std::string_view path;  // below sdk/python
+  std::string_view text;
+};
 
-extern const char python_mailbox[];       // lockstep_mailbox.py
-extern const char python_reuse[];         // lockstep_reuse.py
-extern const char python_determinism[];   // lockstep_determinism.py
-extern const char python_declarations[];  // lockstep_declarations.py
-extern const char python_isolation[];     // lockstep_isolation.py
+// The package `lockstep` without its plots, and the modules beside it.
+extern const std::span<const PythonFile> python_files;
+extern const char python_files_hash[];  // of their paths and texts, in hexadecimal
+
+extern const char python_example[];  // the ring election, for `bench sim`
+
+// Released names for the texts of single files.
+extern const char python_library[];  // lockstep_machine.py
+extern const char python_inspector[];
+extern const char python_debugger[];
+extern const char python_mailbox[];
+extern const char python_reuse[];
+extern const char python_determinism[];
 
 }  // namespace lockstep::child

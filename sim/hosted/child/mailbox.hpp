@@ -1,5 +1,5 @@
 // Shared memory through which this process and the Python library pass one line back and forth.
-// A turn costs about a third less than with pipes. lockstep_mailbox.py is the other side.
+// A turn costs about a third less than with pipes. The package's mailbox.py is the other side.
 #pragma once
 
 #include <memory>

@@ -4,8 +4,8 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "sim/base/process/programs.hpp"
 #include "sim/hosted/child/embedded.hpp"
+#include "sim/hosted/child/interpreter.hpp"
 #include "sim/program/common/whole_files.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/program/run/execute.hpp"
@@ -33,7 +33,7 @@ struct TemporaryFolder {
 }  // namespace
 
 std::vector<double> python_steps_per_second(int runs) {
-  if (!is_in_path("python3")) return {};
+  if (!child::has_interpreter()) return {};
   const TemporaryFolder folder;
   write_whole(folder.path + "/ring.py", child::python_example);
   const Scenario scenario = parse_scenario(folder.path + "/bench", python_ring);

@@ -1,0 +1,1 @@
+"""The machinery behind the public modules. Its names may change in any release."""

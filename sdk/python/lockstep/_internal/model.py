@@ -1,0 +1,89 @@
+"""Executes operations on the model of a custom service, for the check of linearizability."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import json
+import sys
+import typing
+from typing import Any, Iterator
+
+from .copying import copy_of_data, slots_of
+from .encoding import CONTAINERS, SCALARS, Json, codec_of, dumps, payload_of
+
+
+class ModelRunner:
+    """Refuses a model that keeps state outside its fields, because Lockstep stores only the fields."""
+
+    def __init__(self, model: Any, operations: tuple[Any, ...]) -> None:
+        self.model, self.operations = model, operations
+
+    def apply(self, command: Json) -> str:
+        changed = [(owner, name, first) for owner, name, first in self.outside if [vars(owner).get(name)] != [first]]
+        if not changed:
+            return self.transition(command)
+        # A cache or a counter may change, as long as the answer does not depend on it.
+        text = dumps(command)
+        answer = self.transition(command)
+        latest = [getattr(owner, name) for owner, name, _ in changed]
+        copies: dict[int, Any] = {}
+        try:
+            for owner, name, first in changed:
+                setattr(owner, name, copy_of_data(first, copies))
+            if self.transition(json.loads(text)) == answer:
+                return answer
+            cause = None
+        except Exception as error:  # the same operation has just succeeded with the changed data
+            cause = error
+        finally:
+            for (owner, name, _), value in zip(changed, latest):
+                setattr(owner, name, value)
+        names = " or ".join(f"the {'class attribute' if isinstance(owner, type) else 'global variable'} '{name}'"
+                            for owner, name, _ in changed)
+        raise TypeError(f"{names} holds state that all copies of the model share; declare it as a field, with an "
+                        "annotation") from cause
+
+    @functools.cached_property
+    def outside(self) -> list[tuple[Any, str, Any]]:
+        """The plain data of the model's classes and module, each with its owner, name and first value."""
+        module = sys.modules.get(self.model.__module__)
+        copies: dict[int, Any] = {}
+        return [(owner, name, copy_of_data(value, copies)) for owner in (*self.model.__mro__, module)
+                for name, value in getattr(owner, "__dict__", {}).items()
+                if type(value) in (*SCALARS, *CONTAINERS) and not name.endswith("__")]
+
+    def transition(self, command: Json) -> str:
+        codec = codec_of(self.model)
+        model = codec.decode(command["state"])
+        operation = next(one for one in map(codec_of, self.operations) if one.name == command["type"])
+        reply = model.apply(operation.decode(command["body"]))
+        state = codec.encode(model)
+        lost = sorted(getattr(model, "__dict__", {}).keys() - codec.encoders.keys())
+        if not lost and self.may_hide_attributes:
+            lost = list(_lost_attributes(model, codec.decode(state)))
+        if lost:
+            raise TypeError(f"the attribute '{lost[0]}' would be lost between operations; declare it as a field")
+        if reply is None:
+            raise TypeError("apply() returned None; return the reply, such as Done()")
+        return f'{{"state":{dumps(state)},{payload_of(reply)}}}'
+
+    @functools.cached_property
+    def may_hide_attributes(self) -> bool:
+        hints = [hint for _, hint in codec_of(self.model).fields]
+        for hint in hints:
+            hints += typing.get_args(hint)
+        return hasattr(self.model, "__slots__") or any(map(dataclasses.is_dataclass, hints))
+
+
+def _lost_attributes(value: Any, decoded: Any) -> Iterator[str]:
+    """The attributes with plain data, in any dataclass within the value, that encoding and decoding have changed."""
+    if dataclasses.is_dataclass(value):
+        for name, item in (getattr(value, "__dict__", {}) | slots_of(value)).items():
+            if name in codec_of(value.__class__).encoders:
+                yield from _lost_attributes(item, getattr(decoded, name, None))
+            elif type(item) in (*SCALARS, *CONTAINERS, tuple) and item != getattr(decoded, name, ...):
+                yield f"{type(value).__name__}.{name}"
+    elif isinstance(value, (list, tuple, dict)) and isinstance(decoded, (list, tuple, dict)):
+        for pair in zip(*(one.values() if isinstance(one, dict) else one for one in (value, decoded))):
+            yield from _lost_attributes(*pair)

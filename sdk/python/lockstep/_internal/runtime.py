@@ -1,0 +1,45 @@
+"""The effects, timers and records of one machine."""
+
+from __future__ import annotations
+
+import dataclasses
+from typing import TYPE_CHECKING, Any
+
+from ..cluster import Notice
+
+if TYPE_CHECKING:
+    from .session import Session
+
+_MAX_EFFECTS = 100_000  # of one step
+
+
+@dataclasses.dataclass
+class Runtime:
+    """The library's part of a machine's state."""
+
+    session: Session
+    effects: list[str]  # of the current step, as JSON
+    timers: dict[str, tuple[str, tuple[object, ...]]]  # by label: the handler's name and arguments
+    held: list[tuple[int, str]]  # messages, each with the record for which it waits
+    seed: int
+    written: int = 0
+    durable: int = 0
+    released: int = 0
+    noticed: list[Notice[Any]] | None = None  # of a copy: its notices since it was made
+
+    def emit(self, effect: str) -> None:
+        if len(self.effects) >= _MAX_EFFECTS:
+            raise RuntimeError(f"more than {_MAX_EFFECTS} effects in one step; look for an endless loop")
+        self.effects.append(effect)
+
+    def sending(self, to: int, message: object) -> str:
+        if type(to) is not int or not 1 <= to <= len(self.session.nodes):
+            raise ValueError(f"cannot send to {to!r}; the nodes are numbered 1 to {len(self.session.nodes)}")
+        write = self.session.message_writers.get(type(message))
+        payload = write(message) if write else self.session.protocol.encode("on_message", message)
+        return f'{{"effect":"send","to":{to},{payload}}}'
+
+    def timer_label(self, name: str, arguments: tuple[object, ...]) -> str:
+        if name not in self.session.protocol.timers:
+            raise ValueError(f"no timer is named {name!r}; pass the name of a method that has @on_timer")
+        return f"{name}({', '.join(map(repr, arguments))})" if arguments else name

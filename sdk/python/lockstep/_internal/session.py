@@ -1,0 +1,206 @@
+"""Answers the commands of one run (docs/reference/step_protocol.md)."""
+
+from __future__ import annotations
+
+import copy
+import functools
+import gc
+import pathlib
+import random
+from typing import TYPE_CHECKING, Any, Callable
+
+from ..cluster import Cluster, Notice
+from ..machine import RESERVED_ATTRIBUTES, Machine
+from ..units import NodeId
+from .dispatch import Dispatcher
+from .encoding import Json, converter, dumps, quote
+from .judging import is_met, rule_name, violation_of
+from .outline import brief
+from .protocol import Protocol, client_protocol
+from .registry import RULES
+from .runtime import Runtime
+
+if TYPE_CHECKING:
+    from .inspector import Inspector
+
+Call = Callable[[str, str], Any]  # asks Lockstep to sign, verify or choose
+
+
+class Session(Dispatcher):
+    """The machines and checks of one run. Each method `op_NAME` answers the command NAME."""
+
+    def __init__(self, protocol: Protocol, command: Json, call: Call, inspector: Inspector | None) -> None:
+        protocol = client_protocol(protocol) if command.get("clients") else protocol
+        super().__init__(protocol)
+        self.uncached_call = call
+        self.call: Call = functools.lru_cache(maxsize=4096)(call)  # all nodes verify the same signatures
+        self.signed: set[str] = set()  # recent results of sign(), which are known to be valid
+        self.leaders: tuple[list[NodeId], list[NodeId]] = ([], [])
+        self.nodes = tuple(map(NodeId, range(1, command["nodes"] + 1)))
+        self.traced = command["traced"]
+        self.inspector = inspector
+        self.warned: set[str] = set()
+        self.warnings: list[str] = []  # for the next answer
+        self.long_timers: set[str] = set()
+        self.running: dict[int, Machine] = {}  # by node: the machines that the checks see
+        self.cluster: Cluster[Machine] = Cluster(self, [])
+        self.groups: list[Cluster[Machine]] = []  # of the latest check of liveness
+        self.message_writers = {codec.kind: codec.payload for codec, _ in self.message_handlers.values()}
+        self.notices: dict[type, list[Notice[Any]]] = {}
+        self.unviolated = dict(protocol.checks["invariant"]) if command["checks"] else {}
+        self.uncovered = dict(protocol.checks["sometimes"]) if command["checks"] else {}
+
+    def warn(self, text: str) -> None:
+        if text not in self.warned:
+            self.warned.add(text)
+            self.warnings.append(text)
+
+    def rounded_delay(self, timer: str, delay: float) -> int:
+        """Warns of a delay such as 0.5. Of a timer that has had a long delay, a random one may be as short."""
+        if delay > 1000:
+            self.long_timers.add(timer)
+        elif delay > 0 and (round(delay, 3) == delay or delay < 2 and timer not in self.long_timers):
+            self.warn(f"a delay of the timer '{timer}' is at most a microsecond, because durations count nanoseconds; "
+                      "write it with ms() or seconds()")
+        return round(delay)
+
+    def op_create(self, command: Json) -> None:
+        machine = object.__new__(self.protocol.machine)
+        machine.id, machine.nodes, machine.now, machine.request_id = command["node"], self.nodes, 0, ""
+        machine.random = random.Random(command["seed"])
+        machine.config = self.protocol.config and self.protocol.config.decode(command["config"])
+        machine._lockstep = Runtime(self, [], {}, [], command["seed"])
+        if "folder" in command:
+            gc.collect()  # the objects of a crashed machine must not write to its files later
+            setattr(machine, "folder", pathlib.Path(command["folder"]))
+        self.machines[command["machine"]] = machine
+
+    def op_charge(self, command: Json) -> None:
+        """Signatures cost time, so Lockstep must see each one that a step makes or verifies, but none of a check."""
+        result = self.result
+
+        def result_of_free_checks(machine: Any, with_liveness: bool) -> str:
+            self.call = lambda name, payload: self.uncached_call("check" if name == "verify" else name, payload)
+            answer = result(machine, with_liveness)
+            self.call = self.uncached_call
+            return answer
+        self.call = self.uncached_call
+        setattr(self, "result", result_of_free_checks)
+
+    def op_leaders(self, command: Json) -> None:
+        self.leaders = (command["listed"], command["later"])
+
+    def op_ignore(self, command: Json) -> None:
+        self.protocol = copy.copy(self.protocol)
+        self.protocol.checks = {purpose: dict(checks) for purpose, checks in self.protocol.checks.items()}
+        for checks in (self.unviolated, *(self.protocol.checks[purpose] for purpose in RULES)):
+            for name in [name for name in checks if rule_name(name) in command["rules"]]:
+                del checks[name]
+
+    def op_corrupted(self, command: Json) -> None:
+        self.faulty |= {command["node"]}
+
+    def op_observe(self, command: Json) -> None:
+        machine = self.machines[command["machine"]]
+        self.running[machine.id] = machine
+        self.cluster = self.group(sorted(self.running))
+
+    def op_destroy(self, command: Json) -> Json | None:
+        machine = self.machines.pop(command["machine"])
+        if self.running.get(machine.id) is machine:
+            del self.running[machine.id]
+            self.cluster = self.group(sorted(self.running))
+        return {"violations": self.violated_invariants(self.unviolated)} if "crashed" in command else None
+
+    def group(self, nodes: list[int]) -> Cluster[Machine]:
+        return Cluster(self, [self.running[node] for node in nodes])
+
+    def op_step(self, command: Json) -> str:
+        machine = self.machines[command["machine"]]
+        self.deliver(machine, command)
+        if "groups" in command:
+            self.set_groups(command["groups"])
+        return self.result(machine, "groups" in command)
+
+    def result(self, machine: Any, with_liveness: bool) -> str:
+        """Runs the checks after a step. Builds the answer as text, in the form that plain_step.hpp reads fastest."""
+        runtime = machine._lockstep
+        answer = f'{{"effects":[{",".join(runtime.effects)}]'
+        runtime.effects.clear()
+        if machine.roles:
+            answer = f'{answer},"role":{dumps(machine.role)}'
+        if type(term := getattr(machine, "term", 0)) is int and term > 0:
+            answer = f'{answer},"term":{term}'
+        if type(commit := getattr(machine, "commit", 0)) is int and commit > 0:
+            answer = f'{answer},"commit":{commit}'
+        if runtime.released:
+            answer += f',"released":{runtime.released}'
+        if runtime.noticed is not None:  # op_judge checks the copies
+            return answer + "}"
+        if self.traced:
+            hidden = {*RESERVED_ATTRIBUTES, *(["folder"] if getattr(machine, "folders", None) is True else [])}
+            answer += ',"state":' + quote(" ".join([f"{name}={brief(value)}" for name, value in vars(machine).items()
+                                                     if name not in hidden and name[0] != "_"]))
+        if self.unviolated and (violations := self.violations(self.unviolated)):
+            answer += f',"violations":{dumps(violations)}'
+        for name in self.uncovered:
+            if (result := self.uncovered[name](self.cluster)) and is_met(name, result):
+                self.uncovered = {key: other for key, other in self.uncovered.items() if key != name}
+        if not with_liveness:
+            return answer + "}"
+        if not (found := self.unsettled()):
+            return answer + ',"unsettled":null}'
+        if "notices" in found:
+            return f'{answer},"unsettled":{dumps(found)}}}'
+        return f'{answer},"unsettled":{{"rule":{quote(found["rule"])},"text":{quote(found["text"])}}}}}'
+
+    def violations(self, checks: Json) -> list[Json]:
+        """Runs the checks, and removes those that fail."""
+        found = {}
+        for name in checks:
+            if violation := violation_of(name, checks[name], self.cluster):
+                found[name] = violation
+        if not found:
+            return []
+        for name in found:
+            del checks[name]
+        return list(found.values())
+
+    def violated_invariants(self, invariants: Json) -> list[Json]:
+        """As violations(). An invariant such as `max(node.term for node in cluster) < 9` needs a running node."""
+        if self.running:
+            return self.violations(invariants)
+        found = []
+        for name, check in invariants.items():
+            try:
+                found += self.violations({name: check})
+            except (ArithmeticError, AttributeError, LookupError, StopIteration, TypeError, ValueError):
+                continue
+        return found
+
+    def set_groups(self, groups: list[list[int]]) -> None:
+        self.groups = [self.cluster if len(nodes) == len(self.running) else self.group(sorted(nodes))
+                       for nodes in groups]
+
+    def unsettled(self) -> Json | None:
+        checks = self.protocol.checks["eventually"]
+        for group in self.groups:
+            for name in checks:
+                if violation := violation_of(name, checks[name], group):
+                    return violation
+        return None
+
+    def op_check(self, command: Json) -> Json:
+        self.set_groups(command["groups"])
+        return {"unsettled": self.unsettled()}
+
+    def op_finish(self, command: Json) -> Json:
+        checks = self.protocol.checks
+        values = {name: measure(self.cluster) for name, measure in checks["metric"].items()}
+        return {"violations": self.violations(dict(checks["at_end"])),
+                "covered": [name for name in checks["sometimes"] if name not in self.uncovered],
+                "metrics": {name: None if value is None else float(value) for name, value in values.items()}}
+
+    def op_inspect(self, command: Json) -> Json:
+        value = getattr(self.machines[command["machine"]], command["field"])
+        return {"value": converter(self.protocol.hints[command["field"]], True)(value)}

@@ -1,0 +1,73 @@
+"""Calls the program that LOCKSTEP_PROGRAM names, or else the one that belongs to this package or is in PATH.
+
+Every protocol imports the package, so the modules that only a call needs are imported late.
+"""
+
+import json
+import os
+import re
+import sys
+from typing import Any, Iterable, Mapping
+
+from ..errors import UserError, why
+from .folders import Place
+from .installation import COMMAND, PROGRAM, ROOT
+
+JUDGED = (0, 1, 2, 3)  # exit codes: pass, violated, undecided, not deterministic
+
+
+def plain(value: Any) -> Any:
+    """What JSON can say of numpy's numbers, of paths and of ranges."""
+    if hasattr(value, "tolist"):
+        return value.tolist()
+    if isinstance(value, os.PathLike):
+        return os.path.abspath(value)
+    if isinstance(value, Iterable):
+        return list(value)
+    raise UserError(f"{value!r}: is not a scenario value; give a number, a string such as '20 ms', a list or a dict")
+
+
+def scenario_path(scenario: Place) -> str:
+    """An included scenario has the same path everywhere, unless the current directory has a file of that name."""
+    is_included = not os.path.exists(scenario) and os.path.exists(ROOT / scenario)
+    return os.fspath(ROOT / scenario if is_included else scenario)
+
+
+def flag_words(name: str, value: Any) -> list[str]:
+    flag = "--" + name.replace("_", "-")
+    if value is None or isinstance(value, bool):
+        return [flag] if value else []
+    return [f"{flag}={one}" for one in (value if isinstance(value, list) else [value])]
+
+
+def call(word: str, scenario: Place, changes: Mapping[str, Any], *switches: str, **flags: Any) -> str:
+    import shutil
+    import subprocess
+    installed = None if os.path.exists(PROGRAM) else shutil.which("lockstep")
+    program = os.environ.get("LOCKSTEP_PROGRAM") or installed or str(PROGRAM)
+    file = scenario_path(scenario)
+    words = [program, word, file, *switches]
+    words += [part for name, value in flags.items() for part in flag_words(name, value)]
+    for name, value in changes.items():
+        path = re.sub(r"__(\d+)(?=__|$)", r"[\1]", name).replace("__", ".")
+        words += ["--set", f"{path}={json.dumps(value, default=plain, ensure_ascii=False)}"]
+    environment = os.environ | {"LOCKSTEP_PYTHON": os.environ.get("LOCKSTEP_PYTHON") or sys.executable or ""}
+    try:
+        done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", errors="replace",
+                              env=environment)
+    except OSError as error:
+        raise UserError(f"{program}: {why(error)}; ./lockstep list builds it, or name another one in "
+                        "LOCKSTEP_PROGRAM") from None
+    if done.returncode not in JUDGED or not done.stdout:
+        refusal = UserError(done.stderr.strip().removeprefix("lockstep: ") or
+                            f"{program}: ended with {done.returncode} and no output; try {COMMAND} {word} {file}")
+        refusal.code = done.returncode
+        raise refusal
+    return done.stdout
+
+
+def log_unjudged(summary: Mapping[str, Any]) -> None:
+    """Logs the lines that the command prints. By default, Python writes them to stderr."""
+    import logging
+    for line in summary.get("check_warnings", []):
+        logging.getLogger("lockstep").warning("%s", line)

@@ -1,0 +1,54 @@
+"""A figure for results that came without a spec: what most people would ask of them first."""
+
+import pathlib
+
+from . import labels, results, run_folder, spec
+from ..errors import BadSpec
+from .._internal.installation import COMMAND
+from .kinds.roles import COLOURS, MOST_LANES
+
+
+def what_is(path):
+    """run, matrix, spec or table."""
+    path = pathlib.Path(path)
+    if results.run_at(path):
+        return "run"
+    if path.is_dir() or path.suffix.lower() != ".json":
+        return "table"
+    content = spec.parse_json(path)
+    if isinstance(content, dict):
+        if "kind" in content:
+            return "spec"
+        if "round_trip" in content or "coverage" in content:
+            return "matrix"
+        if "protocol" in content:
+            raise BadSpec(f"{path}: a scenario; run it first: {COMMAND} sweep {path}")
+    raise BadSpec(f"{path}: kind: is missing; a plot spec names one of {', '.join(spec.KEYS)}")
+
+
+def has_roles(run: run_folder.RunFolder) -> bool:
+    """Whether lanes of them would show an election."""
+    return run.scenario.get("nodes", 3) <= MOST_LANES and \
+        any(role in COLOURS for spans in run.roles().values() for _, _, role, _ in spans)
+
+
+def for_run(folder, kind):
+    run = run_folder.RunFolder(folder)
+    if kind is None:
+        history = run.path / "history.ndjson"
+        kind = "over_time" if history.is_file() and history.stat().st_size else \
+            "roles" if has_roles(run) else "messages"
+    if kind not in ("messages", "over_time", "roles", "heat"):
+        raise BadSpec(f"{folder}: a run is drawn as messages, over_time, roles or heat, not as {kind}")
+    name = f"{run.scenario['protocol']}-{pathlib.Path(run.manifest['scenario_file']).stem}"
+    few = kind == "heat" and "regions" in run.scenario.get("network", {})
+    return f"{name}-{kind}", {"kind": kind, "title": labels.literal(run.scenario.get("title", "")),
+                              "size": "column" if few else "page"}
+
+
+def for_matrix(path):
+    content = spec.parse_json(path)
+    wide = len(content.get("regions", ())) > 5
+    return f"{pathlib.Path(path).stem}-heat", {
+        "kind": "heat", "title": labels.literal(str(content.get("title", "Faults by phase"))),
+        "log": "coverage" in content, "size": "page" if wide else "column"}

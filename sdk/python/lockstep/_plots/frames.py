@@ -1,0 +1,69 @@
+"""Builds the pandas tables of lockstep.Run and lockstep.Sweep. Times are in ms; an instant's name ends in `at_ms`."""
+
+import pathlib
+from typing import Any, Sequence
+
+import pandas as pd
+
+from . import rules
+from .run_folder import RunFolder
+
+NS_PER_MS = 1e6
+
+
+def meanings(manifest: dict[str, Any]) -> pd.DataFrame:
+    told = pd.DataFrame.from_dict(manifest.get("figures", {}), orient="index")
+    return told.reindex(columns=["kind", "unit", "meaning"])
+
+
+def broke(runs: pd.DataFrame, names: Sequence[str], path: pathlib.Path) -> pd.Series:
+    return pd.Series(rules.broken(runs["broke"], names, path) == 1, runs.index, name="broke")
+
+
+def figures(summary: dict[str, Any]) -> pd.Series:
+    return pd.Series(summary["figures"], dtype=float)
+
+
+def runs(summary: dict[str, Any]) -> pd.DataFrame:
+    violated = "; ".join(dict.fromkeys(violation["rule"] for violation in summary["violations"]))
+    return pd.DataFrame([{"seed": summary["seed"], "verdict": summary["verdict"], "broke": violated,
+                          "digest": summary.get("digest"), **figures(summary)}])
+
+
+def history(path: pathlib.Path) -> pd.DataFrame:
+    files = RunFolder(path)
+    rows: dict[tuple[str, int], dict[str, Any]] = {}
+    for record in files.history() if files.scenario.get("workload") else ():
+        event, at = record.pop("event"), take_instant(record)
+        record.pop("order", None)
+        told = {"asked_at_ms": at, "outcome": "unknown"} if event == "invoke" else \
+            {"ended_at_ms": at, "outcome": event}
+        rows.setdefault((record["client"], record["id"]), {}).update(record | told)
+    table = table_of(list(rows.values()), "client", "id", "verb", "key", "outcome", "asked_at_ms", "ended_at_ms",
+                     "latency_ms")
+    return table.assign(latency_ms=(table["ended_at_ms"] - table["asked_at_ms"]).where(table["outcome"] == "ok"))
+
+
+def trace(path: pathlib.Path) -> pd.DataFrame:
+    files = RunFolder(path)
+    return table_of([{"at_ms": take_instant(line), **line} for line in files.trace()], "at_ms", "type", "node", "text")
+
+
+def roles(path: pathlib.Path) -> pd.DataFrame:
+    files = RunFolder(path)
+    rows = [(node, role, term, 1e3 * begun, 1e3 * until) for node, spans in files.roles().items()
+            for begun, until, role, term in spans]
+    table = pd.DataFrame(rows, columns=["node", "role", "term", "began_at_ms", "ended_at_ms"])
+    return table.sort_values(["began_at_ms", "node"], ignore_index=True)
+
+
+def take_instant(record: dict[str, Any]) -> float:
+    """In ms; NaN of an outcome that was never told."""
+    at = record.pop("t", None)
+    return float("nan" if at is None else at / NS_PER_MS)
+
+
+def table_of(rows: list[dict[str, Any]], *first: str) -> pd.DataFrame:
+    """The columns `first` are there even without rows."""
+    table = pd.DataFrame(rows)
+    return table.reindex(columns=list(dict.fromkeys([*first, *table.columns])))

@@ -1,0 +1,78 @@
+"""Latency against throughput: a point for each load, with intervals in both directions."""
+
+import math
+from typing import Sequence
+
+import numpy as np
+import pandas as pd
+from matplotlib import ticker
+from matplotlib.figure import Figure
+
+from .. import intervals, labels, results, rules, tables
+from ...errors import BadSpec
+from ..._internal.installation import COMMAND
+from ..spec import Quantity, Spec
+from . import Drawn, common
+
+LOADS = ("workload.clients", "workload.pipeline", "workload.rate")
+COLUMNS = ["panel", "series", "load", "n", "throughput", "throughput_low", "throughput_high", "latency", "low", "high"]
+
+
+def load_axis(file: results.TableFile) -> str:
+    found = [axis for axis in file.axes if axis in LOADS]
+    if not found:
+        raise BadSpec(f"{file.path}: has none of the axes {', '.join(LOADS)}; name the column as \"load\" in a plot "
+                      f"spec, or use {COMMAND} saturate")
+    return found[-1]
+
+
+def refuse_violations(table: tables.Table) -> None:
+    """The speed of a protocol that gives wrong answers is no result."""
+    if table.of_runs and (violated := int((table.frame["verdict"] == "violated").sum())):
+        raise BadSpec(f"{table.files[0].path}: {violated} of the {len(table.frame)} runs to plot violated an invariant "
+                      "or assertion; see the column 'broke', and correct the protocol or the scenario")
+
+
+def data(spec: Spec, sources: Sequence[results.Place]) -> Drawn:
+    files = [file for _, file in results.named_tables(sources)]
+    if spec["load"] is None:
+        spec = spec.changed(load=Quantity(load_axis(files[0])))
+    broke = ["broke"] if all("broke" in file.header for file in files) else []
+    wanted = [spec["throughput"].column, spec["value"].column, *broke, *spec.axes(), *spec["where"]]
+    table = tables.where(tables.read(sources, wanted), spec["where"], spec.file)
+    refuse_violations(table)
+    load, throughput = tables.numbers(table, spec["load"]), tables.numbers(table, spec["throughput"])
+    latency = common.values_of(spec, table)
+    # A run in which nothing succeeded has no latency, but its throughput of 0 belongs in the mean.
+    usable = ~np.isnan(load) & ~np.isnan(throughput)
+    rows = []
+    for panel, series, own in common.parts(spec, table, usable):
+        for level in np.unique(load[own]):
+            here = own & (load == level)
+            speeds, waits = throughput[here], latency[here & ~np.isnan(latency)]
+            rows.append([panel, series, level, len(speeds), speeds.mean(), *np.maximum(intervals.of_mean(speeds), 0),
+                         waits.mean() if len(waits) else math.nan,
+                         *common.mean_interval(table, spec["value"], waits)])
+    drawn = common.drawn(spec, table, pd.DataFrame(rows, columns=COLUMNS), int((usable & ~np.isnan(latency)).sum()),
+                         {key: labels.complete(table, spec[key]) for key in ("throughput", "value")})
+    if broke and (expected := int(rules.broken(table.frame["broke"], (), files[0].path).sum())):
+        drawn.caption += f"; {expected} runs violated an invariant, which their scenario allows"
+    drawn.caption += (f". Points: mean for each value of {spec['load'].column}"
+                      f"{common.said_of_intervals(drawn.table['low'])}")
+    return drawn
+
+
+def draw(figure: Figure, spec: Spec, drawn: Drawn) -> None:
+    looks = common.looks(dict.fromkeys(drawn.table["series"]))
+    for axes, rows in common.panels(figure, spec, drawn):
+        for name, own in rows.groupby("series", sort=False):
+            colour, dash, marker = looks[name]
+            common.bars(axes, own["throughput"], own["low"], own["high"], color=colour)
+            common.bars(axes, own["latency"], own["throughput_low"], own["throughput_high"], across=True, color=colour)
+            axes.plot(own["throughput"], own["latency"], color=colour, linestyle=dash, marker=marker, markersize=3,
+                      label=common.legend_name(name, spec["by"]), zorder=3)
+    for axes in figure.axes:
+        axes.xaxis.set_major_locator(ticker.MaxNLocator(4, steps=[1, 2, 2.5, 5, 10]))
+        common.axis(axes, "x", drawn.extra["throughput"])
+        common.axis(axes, "y", drawn.extra["value"])
+    common.legend(figure, spec["by"])

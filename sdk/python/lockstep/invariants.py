@@ -1,0 +1,34 @@
+"""The decorators that turn a function of a cluster into a check or a metric."""
+
+from typing import Any, Callable, SupportsFloat, TypeVar
+
+from ._internal.registry import mark
+from .cluster import Cluster
+
+_Condition = TypeVar("_Condition", bound=Callable[[Cluster[Any]], object])
+_Measure = TypeVar("_Measure", bound=Callable[[Cluster[Any]], SupportsFloat | None])
+
+
+def invariant(check: _Condition) -> _Condition:
+    """`check(cluster)` must hold after every step and crash. A check uses assert, or returns a bool."""
+    return mark(check, "invariant")
+
+
+def eventually(check: _Condition) -> _Condition:
+    """`check(group)` must hold for every group of connected nodes, from `recovers_within` after the last fault."""
+    return mark(check, "eventually")
+
+
+def at_end(check: _Condition) -> _Condition:
+    """`check(cluster)` must hold at the end of the run."""
+    return mark(check, "at_end")
+
+
+def sometimes(condition: _Condition) -> _Condition:
+    """A coverage condition for `expect.sometimes`: `condition(cluster)` is true after some step."""
+    return mark(condition, "sometimes")
+
+
+def metric(measure: _Measure) -> _Measure:
+    """`measure(cluster)` returns a number, or None, at the end of the run. Its docstring describes the metric."""
+    return mark(measure, "metric")
