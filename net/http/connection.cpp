@@ -138,6 +138,8 @@ void Connection::pour() {
     rest_.reset();
     deadline_ = Clock::now() + to_clock(service_->options.idle_time);
     state_ = keep_alive_ ? State::parsing : State::finishing;
+  } else if (!rest_->is_ready([self = self()] { self->advance(); })) {
+    return;
   } else if (rest_->read(out_)) {
     flush();
     if (channel_->writing()) return;

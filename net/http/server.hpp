@@ -56,6 +56,8 @@ class HttpBody {
   [[nodiscard]] virtual bool prepare() { return true; }
   // The memory that the body holds, which counts towards HttpOptions::unsent_bytes.
   [[nodiscard]] virtual std::size_t held_bytes() const { return 0; }
+  // Whether read() can be called now. If not, the body calls `wake` on the server's thread later.
+  [[nodiscard]] virtual bool is_ready(const std::function<void()>& /*wake*/) { return true; }
 };
 
 // What goes on after an answer: a WebSocket with text messages, or a body without an end, as that
