@@ -49,6 +49,7 @@ int files_index(const Common& common, const FilesWords& words);
 int files_search(const Common& common, const FilesWords& words);
 // Until the file is there; shows how it comes where stderr is a terminal.
 int files_fetch(const Common& common, const FilesWords& words);
+int files_cancel(const Common& common, const FilesWords& words);
 
 // Of the message log (docs/protocols/message_log.md).
 // Through one member after another until `timeout`, under one name: once.
