@@ -108,7 +108,7 @@ TEST_CASE("the schema has each, knows it for an action, and which of them last")
 }
 
 TEST_CASE("figures of a run shade what makes the network rough, and mark what is done at once") {
-  const std::string code = text_of_file("plots/run_folder.py");
+  const std::string code = text_of_file("sdk/python/lockstep/_plots/run_folder.py");
   const auto listed = [&](const std::string& after, char end) {
     const std::size_t from = code.find(after);
     REQUIRE(from != std::string::npos);
