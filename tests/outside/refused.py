@@ -34,7 +34,8 @@ def main():
             failures.append((name, wrong_with(new(name, "--outside", own), why, folder)))
         for words in ([], ["a", "b"], ["a", "--outside"], ["--inside", "a"]):
             failures.append((words, wrong_with(new(*words), "usage: ./lockstep new NAME", folder)))
-        for name, why in (("random", "something else"), ("machine", "something else"), ("pass", "Python keyword")):
+        for name, why in (("random", "something else"), ("machine", "something else"), ("pass", "Python keyword"),
+                          ("lockstep", "something else")):
             failures.append((name, wrong_with(new(name, "--python", "--outside", own), why, folder)))
         made = new("token_bus", "--outside", own)
         text = "".join(open(os.path.join(own, name), encoding="utf-8").read() for name in os.listdir(own))

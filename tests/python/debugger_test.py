@@ -79,7 +79,7 @@ class Debugging(Project):
                 words, ["p message", "where", "interact", "self.seen * 111", "\x04", "continue"])
             self.assertIn("stopped in step 5", stop)
             self.assertIn("Ping(value=5)", value)
-            self.assertNotIn("lockstep_machine", stack)
+            self.assertNotIn("lockstep-python", stack)
             self.assertIn("555", product)
             self.assertIn(end, rest)
 

@@ -3,7 +3,7 @@
 import json
 import unittest
 
-from project import ROOT, Project
+from project import Project
 
 NODE = "class Node(Machine):\n  "
 TIMER = NODE + "def start(self): self.set_timer('tick', %s)\n  @on_timer\n  def tick(self): %s"
@@ -250,11 +250,6 @@ class Mistakes(Project):
                 trace = self.lockstep("run", "s.json", "--fabric", "loop", "--no-write", "--trace")
                 self.assertEqual('heard{sender=4 text="B"}' in trace, arrives, trace)
                 self.assertIn('heard{sender=3 text="A"}', trace)
-
-    def test_each_embedded_module_fits_an_environment_variable(self):
-        """Linux refuses to start a program with a variable of more than 128 KiB. The rest is room for fixes."""
-        sizes = [path.stat().st_size for path in (ROOT / "sim/hosted/child").glob("lockstep_*.py")]
-        self.assertLess(max(sizes), 116 * 1024, "move a part of the largest module into a module of its own")
 
 
 if __name__ == "__main__":

@@ -19,8 +19,15 @@ class Package(Project):
                             "--no-compile", "--target", self.folder / name, *source], check=True, capture_output=True)
             start = f"import site; site.addsitedir({str(self.folder / name)!r}); import lockstep; "
             for folder, rest in ((".", "import plots; assert plots.mine"),
-                                 ("other", "from plots import lockstep as old; assert old.run is lockstep.run")):
+                                 ("other", "from plots import lockstep as old; assert old.run is lockstep.run"),
+                                 ("other", "import lockstep_client, lockstep_machine, lockstep_testing")):
                 subprocess.run([sys.executable, "-B", "-c", start + rest], cwd=self.folder / folder, check=True)
+
+    def test_the_copy_in_a_new_project_runs_and_reads_tables(self):
+        subprocess.run([sys.executable, "-B", ROOT / "tools/new.py", "ring", "--python"], cwd=self.folder, check=True)
+        calls = "import lockstep; assert len(lockstep.run('first.json', fabric='loop').roles)"
+        subprocess.run([sys.executable, "-Bc", calls], cwd=self.folder / "ring", check=True,
+                       env=self.environment | {"LOCKSTEP_PROGRAM": PROGRAM})
 
     def test_the_installed_package_finds_shrinks_and_repeats_a_bug(self):
         subprocess.run([sys.executable, "-m", "pip", "install", "--quiet", "--no-index", "--no-deps", "--no-compile",
@@ -28,9 +35,9 @@ class Package(Project):
         site.addsitedir(self.folder / "site")
         self.enterContext(mock.patch.dict(os.environ, self.environment, LOCKSTEP_PROGRAM=PROGRAM))
         import lockstep
-        import lockstep_testing
-        from lockstep_plots import installation
-        self.assertEqual((installation.ROOT, os.path.dirname(lockstep_testing.__file__)), (ROOT, f"{self.folder}/site"))
+        from lockstep._internal import installation
+        self.assertEqual((installation.ROOT, lockstep.__path__), (ROOT, [f"{self.folder}/site/lockstep"]))
+        self.assertTrue((self.folder / "site/lockstep/py.typed").exists())
 
         self.protocol("""
             class Sample(Machine):

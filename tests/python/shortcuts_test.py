@@ -8,7 +8,6 @@ import unittest
 
 from project import PROGRAM, ROOT, Project
 
-CHILD = ROOT / "sim/hosted/child"
 RALLY = """
     import os, time
 
@@ -60,8 +59,9 @@ class Mailbox(Project):
 # Answers the commands of nine runs for each file. Only the sixth and seventh run execute the statement.
 RUNS = """
 import json, sys, lockstep_machine
+from lockstep._internal.program import Program
 for path in sys.argv[1:]:
-    program, results = lockstep_machine._Program(path, print), []
+    program, results = Program(path, print), []
     for run in range(9):
         program.answer({"op": "open", "nodes": 1, "checks": True, "traced": False})
         program.answer({"op": "create", "machine": 1, "node": 1, "seed": 1, "config": {}})
@@ -94,8 +94,7 @@ class Reuse(Project):
         self.write("helper.py", "items = []\n")
         for index, case in enumerate(cases):
             self.write(f"p{index}.py", PROBE % case)
-        environment = os.environ | {"PYTHONPATH": f"{CHILD}:{self.folder}",
-                                    "LOCKSTEP_REUSE": (CHILD / "lockstep_reuse.py").read_text()}
+        environment = os.environ | {"PYTHONPATH": f"{ROOT}/sdk/python:{self.folder}"}
         files = [self.folder / f"p{index}.py" for index in range(len(cases))]
         lines = subprocess.check_output([sys.executable, "-B", "-c", RUNS, *files], env=environment).splitlines()
         return zip(cases, map(json.loads, lines), strict=True)
@@ -106,6 +105,7 @@ class Reuse(Project):
             ("import enum\nclass E(enum.Enum): A = 1", "E(1)", "pass"),
             ("from typing import NamedTuple, Optional\nclass P(NamedTuple): a: Optional[int]", "P(1)", "pass"),
             ("from collections import Counter, deque\nfrom hashlib import sha256", "Counter('a')", "pass"),
+            ("from lockstep import *\nfrom lockstep.services import Get, Register\nx = Register(Get)", "1", "pass"),
         ]):
             self.assertEqual(counts, [1, 4], case)
 
@@ -129,6 +129,7 @@ class Reuse(Project):
             ("import helper", "helper.items", "helper.items.append(1)"),
             ("def f():\n import helper\n return helper.items", "f()", "f().append(1)"),
             ("import math\nmath.n = 0", "math.n", "math.n += 1"),
+            ("import lockstep\nlockstep.services.a = []", "lockstep.services.a", "lockstep.services.a.append(1)"),
             ("Cluster.a = []", "Cluster.a", "Cluster.a.append(1)"),
             ("import dataclasses\nC = dataclasses.make_dataclass('C', [], namespace={'a': []})",
              "C.a", "C.a.append(1)"),

@@ -1,14 +1,15 @@
-"""Tests lockstep_testing, which steps a machine without the simulator."""
+"""Tests lockstep.testing, which steps a machine without the simulator."""
 
 import pathlib
 import sys
 import unittest
 from dataclasses import dataclass, replace
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "sim/hosted/child"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "sdk/python"))
 
-from lockstep_machine import ByzantineMachine, Signed, on_message, on_record, on_request, on_timer  # noqa: E402
-from lockstep_testing import CancelTimer, Node, Notify, Persist, Reply, Send, SetTimer, signed  # noqa: E402
+from lockstep import on_message, on_record, on_request, on_timer  # noqa: E402
+from lockstep.byzantine import ByzantineMachine, Signed  # noqa: E402
+from lockstep.testing import CancelTimer, Node, Notify, Persist, Reply, Send, SetTimer, signed  # noqa: E402
 
 
 @dataclass

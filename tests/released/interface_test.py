@@ -33,7 +33,7 @@ from support import Checks  # noqa: E402
 
 # Only a node with certificates has these metrics, so they are looked up in the source.
 NEEDS_CERTIFICATES = ("lockstep_certificate_end_time_seconds", "lockstep_https_certificate_end_time_seconds")
-NEEDS_PLOT_PACKAGES = ("plots.", "lockstep.", "lockstep plot ", "lockstep reproduce ", "lockstep saturate")
+NEEDS_PLOT_PACKAGES = ("lockstep plot ", "lockstep reproduce ", "lockstep saturate")
 # Each check must be able to fail.
 NEVER_RELEASED = {
     "agenda_http": "PUT /rooms", "choice": "lockstep lin --model jepsen", "cmake_target": "Lockstep::none",

@@ -65,9 +65,12 @@ def check_kit(release, folder, prefix, compiler):
     run(lockstep, "sweep", "compare.json", cwd=folder / "register")
     for project, protocol in (("python", "my_ring.py"), ("register", "register.py")):
         run(lockstep, "fuzz", protocol, "--seeds", "1..3", cwd=folder / project)
-        for library in ("lockstep_machine.py", "lockstep_testing.py"):  # the unit tests get the current ones
-            shutil.copy(ROOT / "sim/hosted/child" / library, folder / project)
-        run(sys.executable, "-m", "pytest", "-q", cwd=folder / project)
+        pytest = sys.executable, "-m", "pytest", "-q"
+        if project == "python":
+            run(*pytest, cwd=folder / project)  # with the project's copies of the library
+            for copy in (folder / project).glob("lockstep_*.py"):
+                copy.unlink()
+        run(*pytest, cwd=folder / project, env=os.environ | {"PYTHONPATH": str(prefix / "share/lockstep/python")})
 
 
 def main():

@@ -304,8 +304,6 @@ def using_namespace_in_header(source):
 def file_length(source):
     if source.path.endswith("clients/python/lockstep_client.py"):  # its users copy it as one file
         return
-    if source.name == "lockstep_machine.py":
-        return  # shipped as a single file, which authors copy into their projects
     if source.path.endswith((".hpp", ".ipp", ".cpp", ".py")) and len(source.lines) > 500:
         yield 501, f"{len(source.lines)} lines, 500 at most: a part of this has a name, move it out"
 
