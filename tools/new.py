@@ -27,8 +27,7 @@ PREFIX = ROOT.parent.parent
 COMMAND = "lockstep" if INSTALLED else "./lockstep"
 HEADERS = PREFIX / "include" / "lockstep" if INSTALLED else ROOT
 MANUAL = PREFIX / "share" / "doc" / "lockstep" / "docs" if INSTALLED else ROOT / "docs"
-PYTHON_LIBRARY = ROOT / ("python" if INSTALLED else "sim/hosted/child") / "lockstep_machine.py"
-PYTHON_TESTING = PYTHON_LIBRARY.with_name("lockstep_testing.py")
+PYTHON_LIBRARY = ROOT / ("python" if INSTALLED else "sdk/python")
 GO_LIBRARY = ROOT / ("go" if INSTALLED else "sim/hosted/go") / "src" / "lockstep"
 TEMPLATES = ROOT / "tools" / "new"
 REGISTRY = ROOT / "sim" / "protocols" / "built_in.cpp"
@@ -102,7 +101,7 @@ def write_all(files: dict[Path, str]) -> None:
             raise Refused(f"{path} is there already: nothing was written")
     for path, text in files.items():
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(text, encoding="utf-8")
+        path.write_text(text, encoding="utf-8", errors="surrogateescape")
     cpp = [str(path) for path in files if path.suffix in (".cpp", ".hpp")]
     if cpp and not INSTALLED and shutil.which("clang-format"):  # other names, other line breaks
         subprocess.run(["clang-format", f"--style=file:{ROOT / '.clang-format'}", "-i", *cpp], check=True)
@@ -241,18 +240,26 @@ def make_outside(name: str, folder: Path) -> str:
             f"read: {MANUAL / 'tutorials' / 'add_a_protocol.md'}")
 
 
+def python_library(folder: Path) -> dict[Path, str]:
+    """A copy of the package and its released names, for tests, editors and mypy. It finds its plots at ROOT."""
+    patterns = ("lockstep/*.py", "lockstep/py.typed", "lockstep/_internal/*.py", "_lockstep_loader.py",
+                "lockstep_machine.py", "lockstep_testing.py")
+    files = {folder / path.relative_to(PYTHON_LIBRARY): path.read_text(encoding="utf-8")
+             for pattern in patterns for path in sorted(PYTHON_LIBRARY.glob(pattern))}
+    return files | {folder / "lockstep" / "checkout.txt": str(ROOT)}
+
+
 def make_python(name: str, folder: Path) -> str:
     texts = {path.name: path.read_text(encoding="utf-8") for path in sorted((TEMPLATES / "python").glob("*.*"))}
     refuse_bad_spelling(name, set(keyword.kwlist), "Python")
     identifiers = {node.id for node in ast.walk(ast.parse(texts["ring_election.py"])) if isinstance(node, ast.Name)}
     taken = (identifiers | set(keyword.kwlist)) - {"RingElection"}
-    modules = {*sys.stdlib_module_names, PYTHON_LIBRARY.stem, PYTHON_TESTING.stem, "pytest"}
+    modules = {*sys.stdlib_module_names, "lockstep", "lockstep_machine", "lockstep_testing", "pytest"}
     if name in modules or class_name(name) in taken:
         raise Refused(f"'{name}' means something else in Python or in the template: choose another name")
     refuse_used_folder(folder)
     files = {folder / renamed(file, name): renamed(text, name) for file, text in texts.items()}
-    files[folder / PYTHON_LIBRARY.name] = PYTHON_LIBRARY.read_text(encoding="utf-8")  # for editors and mypy
-    files[folder / PYTHON_TESTING.name] = PYTHON_TESTING.read_text(encoding="utf-8")
+    files |= python_library(folder)
     write_all(files)
     scenario = shlex.quote(os.path.relpath(folder / "first.json"))
     return (f"made {folder}, with the protocol in {name}.py\n"

@@ -4,6 +4,7 @@
 # The caller sets `root`, `own_name` (for the help), `programs` (their folder) and `build_env`. The caller also
 # defines `is_available` and `prepare`, which look at the current row, `help_footer`, and the runners that are not here.
 
+caller_path=$PATH
 mapfile -t rows < <(sed -E '/^(#|$)/d; s/ *\| */|/g' "$root/tools/subcommands.txt")
 
 read_row() { IFS='|' read -r name arguments where targets packages runner summary <<<"$1"; }
@@ -37,11 +38,15 @@ program() { exec "$programs/${targets%% *}" "$@"; }
 
 simulator() { program "$name" "$@"; }
 
-# Debian's packages belong to Debian's Python, which comes first in the PATH of build_env.
-report() { exec "${build_env[@]}" "$programs/lockstep" report "$@"; }
+# Debian's packages belong to Debian's Python, which comes first in the PATH of build_env. Protocols keep the caller's.
+with_debian_python() {
+  exec "${build_env[@]}" LOCKSTEP_PYTHON="${LOCKSTEP_PYTHON:-$(PATH=$caller_path command -v python3)}" "$@"
+}
 
-# PYTHONSAFEPATH hides a folder named "plots" in the current directory.
-plots() { exec "${build_env[@]}" PYTHONPATH="$root" PYTHONSAFEPATH=1 python3 -B -m plots "$name" "$@"; }
+report() { with_debian_python "$programs/lockstep" report "$@"; }
+
+# PYTHONSAFEPATH hides a module named "plots" in the current directory.
+plots() { with_debian_python PYTHONPATH="$root" PYTHONSAFEPATH=1 python3 -B -m plots "$name" "$@"; }
 
 tool() {
   [[ $1 == *.py ]] || exec "$root/tools/$1" "${@:2}"

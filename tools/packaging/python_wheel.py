@@ -1,10 +1,10 @@
 """The build backend for `pip install` (PEP 517 and PEP 660).
 
-The modules come from several folders, and the wheel must remember the checkout, which has the program and the
-scenarios. Unlike setuptools, this backend writes nothing into the checkout, whose folder `build` belongs to CMake.
+The wheel must remember the checkout, which has the program and the scenarios. Unlike setuptools, this backend writes
+nothing into the checkout, whose folder `build` belongs to CMake.
 
-The checkout's package `plots` is installed as `lockstep_plots`, because users have modules called `plots`. The name
-`plots.lockstep` is an alias in a folder without `__init__.py`, which gives way to any other module of that name.
+The released name `plots.lockstep` is installed in a folder without `__init__.py`, which gives way to a user's own
+module `plots`.
 """
 
 import base64
@@ -14,7 +14,7 @@ import zipfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-MODULE_FOLDERS = [ROOT / "sim/hosted/child", ROOT / "clients/python"]
+MODULE_FOLDERS = [ROOT / "sdk/python", ROOT / "clients/python"]
 VERSION = re.findall(r"project\(lockstep VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text(encoding="utf-8"))[0]
 METADATA = f"""\
 Metadata-Version: 2.1
@@ -23,9 +23,10 @@ Version: {VERSION}
 Summary: Write, test and analyse distributed protocols with Lockstep
 License: MIT
 Requires-Python: >=3.10
-Requires-Dist: matplotlib
-Requires-Dist: pandas
-Requires-Dist: scipy
+Provides-Extra: plot
+Requires-Dist: matplotlib; extra == "plot"
+Requires-Dist: pandas; extra == "plot"
+Requires-Dist: scipy; extra == "plot"
 """
 
 
@@ -36,8 +37,7 @@ class UnsupportedOperation(Exception):
 def write_wheel(folder: str, content: dict[str, bytes]) -> str:
     info, name = f"lockstep_sim-{VERSION}.dist-info", f"lockstep_sim-{VERSION}-py3-none-any.whl"
     files = content | {
-        "lockstep.py": b"from lockstep_plots.lockstep import *\nfrom lockstep_plots.lockstep import __all__, __doc__\n",
-        "plots/lockstep.py": b"import sys\nfrom lockstep_plots import lockstep\nsys.modules[__name__] = lockstep\n",
+        "plots/lockstep.py": (ROOT / "plots/lockstep/__init__.py").read_bytes(),
         f"{info}/LICENSE": (ROOT / "LICENSE").read_bytes(),
         f"{info}/METADATA": METADATA.encode(),
         f"{info}/WHEEL": b"Wheel-Version: 1.0\nGenerator: lockstep\nRoot-Is-Purelib: true\nTag: py3-none-any\n"}
@@ -52,15 +52,14 @@ def write_wheel(folder: str, content: dict[str, bytes]) -> str:
 
 
 def build_wheel(wheel_directory: str, config_settings: object = None, metadata_directory: object = None) -> str:
-    files = {path.name: path.read_bytes() for folder in MODULE_FOLDERS for path in sorted(folder.glob("lockstep_*.py"))}
-    files |= {f"lockstep_{path.relative_to(ROOT)}": path.read_bytes() for path in sorted(ROOT.glob("plots/**/*.py"))}
-    return write_wheel(wheel_directory, files | {"lockstep_plots/checkout.txt": bytes(ROOT)})
+    files = {str(path.relative_to(folder)): path.read_bytes() for folder in MODULE_FOLDERS
+             for pattern in ("*lockstep_*.py", "lockstep/**/*.py", "lockstep/py.typed")
+             for path in sorted(folder.glob(pattern))}
+    return write_wheel(wheel_directory, files | {"lockstep/checkout.txt": bytes(ROOT)})
 
 
 def build_editable(wheel_directory: str, config_settings: object = None, metadata_directory: object = None) -> str:
-    return write_wheel(wheel_directory, {
-        "lockstep_sim.pth": b"\n".join(map(bytes, MODULE_FOLDERS)),
-        "lockstep_plots/__init__.py": f"__path__ = [{str(ROOT / 'plots')!a}]\n".encode()})
+    return write_wheel(wheel_directory, {"lockstep_sim.pth": b"\n".join(map(bytes, MODULE_FOLDERS))})
 
 
 def build_sdist(sdist_directory: str, config_settings: object = None) -> str:

@@ -7,8 +7,8 @@ During a network partition, each side elects its own leader.
 
 from dataclasses import dataclass
 
-from lockstep_machine import (Cluster, Duration, Fuzzing, Machine, NodeId, eventually, invariant, metric, ms,
-                              on_message, on_timer, seconds, sometimes)
+from lockstep import (Cluster, Duration, Fuzzing, Machine, NodeId, eventually, invariant, metric, ms, on_message,
+                      on_timer, seconds, sometimes)
 
 
 @dataclass

@@ -1,7 +1,7 @@
 """Steps a single node and checks its effects. Run these tests with pytest."""
 
-from lockstep_machine import NodeId, ms
-from lockstep_testing import Node, Send, SetTimer
+from lockstep import NodeId, ms
+from lockstep.testing import Node, Send, SetTimer
 
 from ring_election import Arrived, Candidate, RingElection as Machine
 

@@ -1,5 +1,7 @@
 """The Python side of sim/hosted/child/mailbox.hpp, which passes lines through shared memory."""
 
+# mypy: disable-error-code="import"
+
 from __future__ import annotations
 
 import ctypes
