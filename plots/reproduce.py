@@ -15,9 +15,11 @@ import time
 import types
 from typing import Any
 
-from . import csv_cell, kinds, output, papers, run_folder, spec, tables, variation
-from .errors import BAD_SPEC, INTERNAL, USAGE, BadSpec, CannotWrite, NoInput, UserError, why
-from .plot import Parser, add_looks, assignment, formats, looks, words_of_looks
+from lockstep._plots import csv_cell, kinds, output, run_folder, spec, tables
+from lockstep._plots.plot import Parser, add_looks, assignment, formats, looks, words_of_looks
+from lockstep.errors import BAD_SPEC, INTERNAL, USAGE, BadSpec, CannotWrite, NoInput, UserError, why
+
+from . import papers, variation
 
 ROOT = output.ROOT
 SPECS = ROOT / "plots/papers"

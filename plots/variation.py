@@ -11,8 +11,8 @@ from typing import Any, Iterator
 
 import pandas as pd
 
-from . import output, results, spec, tables
-from .errors import CannotWrite, UserError, why
+from lockstep._plots import output, results, spec, tables
+from lockstep.errors import CannotWrite, UserError, why
 
 Figure = tuple[str, spec.Spec, list[results.Place]]  # the name of its files, and what it is drawn of
 UNCHANGED = "as published"

@@ -2,7 +2,7 @@
 
 import json
 
-from ..closed_forms import bully_messages
+from lockstep._plots.closed_forms import bully_messages
 from . import Row
 
 TITLE = "Messages of a Bully election"

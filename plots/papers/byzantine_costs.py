@@ -3,7 +3,7 @@
 import statistics
 from typing import Any
 
-from ..run_folder import RunFolder
+from lockstep._plots.run_folder import RunFolder
 from . import Row, exact
 
 TITLE = "Messages and message delays of Byzantine protocols"

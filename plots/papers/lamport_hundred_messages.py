@@ -4,7 +4,7 @@ import re
 
 import numpy as np
 
-from ..run_folder import RunFolder
+from lockstep._plots.run_folder import RunFolder
 from . import Row, by_share
 
 TITLE = "A hundred concurrent messages in the Lamport log"

@@ -2,7 +2,7 @@
 
 import numpy as np
 
-from .. import matrices
+from lockstep._plots import matrices
 from . import by_share
 
 TITLE = "Latency between three regions"

@@ -3,7 +3,7 @@
 import json
 from typing import Any
 
-from ..closed_forms import md1_wait
+from lockstep._plots.closed_forms import md1_wait
 from . import Row, by_share
 
 TITLE = "Waiting times of an M/D/1 queue"

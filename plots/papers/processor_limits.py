@@ -11,8 +11,8 @@ import subprocess
 import tempfile
 from typing import Any
 
-from ..errors import UserError
-from ..output import ROOT
+from lockstep.errors import UserError
+from lockstep._plots.output import ROOT
 from . import Row, by_share
 
 TITLE = "Real processes that are limited by the processor"

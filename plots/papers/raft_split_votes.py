@@ -3,7 +3,7 @@
 import json
 import math
 
-from ..closed_forms import split_vote
+from lockstep._plots.closed_forms import split_vote
 from . import Row
 
 TITLE = "Probability of a split vote"

@@ -10,9 +10,9 @@ from typing import Any
 
 import pandas as pd
 
-from .. import spec
-from ..errors import INTERNAL, UserError
-from ..installation import ROOT
+from lockstep._plots import spec
+from lockstep.errors import INTERNAL, UserError
+from lockstep._internal.installation import ROOT
 from . import Row, by_share, namespaces
 
 TITLE = "Peak throughput of real processes on links of 8 Mbit/s"

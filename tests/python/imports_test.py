@@ -37,6 +37,7 @@ class Store(Machine):
         return Done()
 """
 RELEASED = "from lockstep_machine import *"
+CURRENT = "from lockstep import *\nfrom lockstep.services import *"
 STEP = "from lockstep_testing import Node; import p; assert Node(p.Store).start()"
 
 
@@ -70,14 +71,13 @@ class Imports(Project):
                         self.assertNotRegex(inspect.getdoc(one) or "", rf"^({key}\(|$)", f"{name} {key}")
 
     def test_all_imports_give_the_released_digest(self):
-        for imports in (RELEASED, "from lockstep import *\nfrom lockstep.services import *",
-                        "from lockstep import Done, Found, Get, Machine, Put, Register, on_request"):
+        for imports in (RELEASED, CURRENT, "from lockstep import Done, Found, Get, Machine, Put, Register, on_request"):
             self.assertEqual(self.digest(imports), "1a65be35d07e60c6", imports)
 
     def test_a_users_module_named_lockstep_stays_the_users(self):
         expected = self.digest(RELEASED)
         self.assertEqual(self.digest(RELEASED, "lockstep.py"), expected)
-        self.assertEqual(self.digest("from lockstep import *\nfrom lockstep.services import *", "lockstep.py"), expected)
+        self.assertEqual(self.digest(CURRENT, "lockstep.py"), expected)
         (self.folder / "lockstep.py").unlink()
         for file, module in (("lockstep.py", "lockstep"), ("lockstep/__init__.py", "lockstep"),
                              ("lockstep/own.py", "lockstep.own")):
@@ -92,7 +92,7 @@ class Imports(Project):
         (self.folder / "site").mkdir()
         self.write("site/lockstep.py", "from plots.lockstep import *\n")
         self.environment["PYTHONPATH"] = str(self.folder / "site")
-        self.digest("from lockstep import *\nfrom lockstep.services import *")
+        self.digest(CURRENT)
 
     def test_the_released_paths_work(self):
         self.write("p.py", STORE % RELEASED)

@@ -9,8 +9,8 @@ import unittest
 from project import PROGRAM, ROOT, Project
 
 REPORTER = """
-    import lockstep, os, sys
-    print("package:", lockstep.__path__[0], "python:", sys.executable, "environment:", max(map(len, os.environ.values())))
+    import lockstep, os
+    print("package:", lockstep.__path__[0], "environment:", max(map(len, os.environ.values())))
 
     class Node(Machine):
         def start(self):
