@@ -1,6 +1,7 @@
 #include "core/text/json_reader.hpp"
 
 #include <algorithm>
+#include <bit>
 
 #include "core/text/saved_text.hpp"
 
@@ -12,6 +13,27 @@ bool is_word_letter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || is_number_digit(c) || c == '_';
 }
 bool continues_character(char c) { return (static_cast<unsigned char>(c) & 0xC0) == 0x80; }
+
+// Returns false if the key is there already. In one ascending list, the insertions for a large
+// object would take quadratic time. The list therefore has an ascending run for each bit of its
+// size from `short_run` upwards, longest first, and one for the rest.
+bool insert_key(std::vector<std::string_view>& keys, std::string_view key) {
+  constexpr std::size_t short_run = 64;
+  auto run = keys.begin();
+  for (std::size_t left = keys.size(); left >= short_run; left -= std::bit_floor(left)) {
+    const auto end = run + static_cast<std::ptrdiff_t>(std::bit_floor(left));
+    if (std::binary_search(run, end, key)) return false;
+    run = end;
+  }
+  const auto place = std::lower_bound(run, keys.end(), key);
+  if (place != keys.end() && *place == key) return false;
+  keys.insert(place, key);
+  for (std::size_t length = short_run; keys.size() % (2 * length) == 0; length *= 2) {
+    const auto half = static_cast<std::ptrdiff_t>(length);
+    std::inplace_merge(keys.end() - 2 * half, keys.end() - half, keys.end());
+  }
+  return true;
+}
 
 constexpr LookAlike look_alikes[] = {
     {"\u201C", "U+201C", "a curly quote", "; type a plain \""},
@@ -162,10 +184,7 @@ bool JsonReader::key() {
   part_ = JsonPart::key;
   expected_ = Expected::colon;
   if (read_.data() == unescaped_.data()) read_ = unescaped_keys_.emplace_back(read_);
-  auto& keys = levels_.back().keys;
-  const auto place = std::lower_bound(keys.begin(), keys.end(), read_);
-  repeated_ = place != keys.end() && *place == read_;
-  if (!repeated_) keys.insert(place, read_);
+  repeated_ = !insert_key(levels_.back().keys, read_);
   return true;
 }
 

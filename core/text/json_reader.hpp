@@ -85,7 +85,7 @@ class JsonReader {
   using Expected = JsonFlaw::Expected;
   struct Level {
     bool object = false;
-    std::vector<std::string_view> keys;  // ascending
+    std::vector<std::string_view> keys;  // in ascending runs
   };
 
   [[nodiscard]] bool done() const { return at_ >= text_.size(); }

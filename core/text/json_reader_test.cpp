@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include <set>
+
 #include "core/base/mutated_for_tests.hpp"
 
 namespace lockstep::text {
@@ -115,6 +117,25 @@ TEST_CASE("a // comment ends at a line feed, and at a carriage return where the 
   rules.return_ends_comment = true;
   CHECK(parts_of("[// a \r 1,\n 2]", rules) == "1:1 [ 1:9 1 2:2 2 2:3 end");
   CHECK(parts_of("[// \xFF is no UTF-8\n 2]", rules) == "1:1 [ 2:2 2 2:3 end");
+}
+
+TEST_CASE("a repeated key is found in an object of any size") {
+  Random random(7);
+  std::set<std::uint64_t> seen;
+  std::vector<bool> expected;
+  std::string text = "{";
+  for (int i = 0; i < 20'000; ++i) {
+    const std::uint64_t key = random.below(15'000);
+    expected.push_back(!seen.insert(key).second);
+    text += (i == 0 ? "\"" : ",\"") + std::to_string(key) + "\":0";
+  }
+  text += "}";
+  std::vector<bool> repeated;
+  JsonReader reader(text, {.depth = 1, .values = text.size()});
+  while (reader.next()) {
+    if (reader.part() == JsonPart::key) repeated.push_back(reader.repeated());
+  }
+  CHECK(repeated == expected);
 }
 
 TEST_CASE("a damaged text ends, or has a flaw within it") {
