@@ -12,24 +12,39 @@
 namespace lockstep::real {
 namespace {
 
+// A frame of the largest size is continued by the next one.
 void append_encoded(const auto& message, std::string& out) {
   std::string bytes;
   wire::encode(message, bytes);
-  if (bytes.size() > wire::largest_payload)
-    throw BadFrame("an event is larger than 128 MiB; persist less, or release old records");
-  wire::append_frame(bytes, out);
+  for (std::size_t at = 0; at <= bytes.size(); at += wire::largest_payload)
+    wire::append_frame(std::string_view(bytes).substr(at, wire::largest_payload), out);
+}
+
+// Reads only the lengths, so that the first frames of a long message are not verified repeatedly.
+bool has_whole_message(std::string_view bytes) {
+  constexpr std::size_t continued = wire::frame_overhead + wire::largest_payload;
+  for (;; bytes.remove_prefix(continued)) {
+    const auto head = wire::read_frame(bytes.substr(0, wire::frame_overhead));
+    const auto* frame = std::get_if<wire::Incomplete>(&head);
+    if (frame == nullptr) return true;
+    if (frame->needed > bytes.size()) return false;
+    if (frame->needed < continued) return true;
+  }
 }
 
 template <class Message>
 std::vector<Message> take_frames(std::string& buffer) {
   std::vector<Message> messages;
   std::string_view rest = buffer;
-  for (;;) {
+  std::string payload;
+  while (has_whole_message(rest)) {
     const auto next = wire::read_frame(rest);
-    if (std::holds_alternative<wire::Incomplete>(next)) break;
     const auto* frame = std::get_if<wire::Frame>(&next);
-    if (frame == nullptr || !wire::decode_into(frame->payload, messages.emplace_back()))
+    if (frame != nullptr) payload += frame->payload;
+    const bool is_last = frame != nullptr && frame->payload.size() < wire::largest_payload;
+    if (frame == nullptr || (is_last && !wire::decode_into(payload, messages.emplace_back())))
       throw BadFrame("unexpected data '" + text::one_line(text::beginning_of(rest, 40)) + "'");
+    if (is_last) payload.clear();
     rest.remove_prefix(frame->size);
   }
   buffer.erase(0, buffer.size() - rest.size());

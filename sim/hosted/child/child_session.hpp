@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <variant>
@@ -148,6 +149,8 @@ class ChildSession final : public hosted::Session {
   friend class ChildMachine;
   friend class ForkedSession;
 
+  static constexpr std::size_t records_in_part = 1000;
+
   // While the simulator asks about liveness after every step, the question is sent along with the
   // step. That saves half of the round trips.
   struct Liveness {
@@ -260,6 +263,20 @@ class ChildSession final : public hosted::Session {
                        with_liveness ? "," + liveness_.member : "");
   }
 
+  // The library takes a long log in parts. It then holds only one part as JSON at a time, and each
+  // part has its own timeout. Returns the command that starts the machine.
+  std::string recover_in_parts(std::uint64_t machine, NodeId node, Instant now,
+                               std::span<const Payload> records, Random& choices) {
+    for (std::size_t done = 0; done < records.size(); done += records_in_part) {
+      const auto part = records.subspan(done, std::min(records_in_part, records.size() - done));
+      ask(fmt::format(R"({{"op":"recover","machine":{},"now":{},"first":{},{}}})", machine,
+                      now.ns(), done == 0, records_member(part)),
+          node, &choices);
+    }
+    return fmt::format(R"({{"op":"step","machine":{},"now":{},"event":"recovered"}})", machine,
+                       now.ns());
+  }
+
   // The effects of a PlainStep are appended to `effects`.
   std::variant<PlainStep, JsonTree> step(std::uint64_t machine, NodeId node, Instant now,
                                          const hosted::Event& event, Random& choices,
@@ -281,8 +298,12 @@ class ChildSession final : public hosted::Session {
       }
       return plain.has_value();
     };
-    JsonTree answer =
-        ask(step_command(machine, now, with_liveness, event), node, &choices, std::cref(read));
+    const auto* started = std::get_if<Started<Payload>>(&event);
+    const bool is_long = started != nullptr && started->records.size() > records_in_part &&
+                         client_.is_library() && !directed_;
+    JsonTree answer = ask(is_long ? recover_in_parts(machine, node, now, started->records, choices)
+                                  : step_command(machine, now, with_liveness, event),
+                          node, &choices, std::cref(read));
     if (plain && with_liveness && plain->has_liveness) note_plain_liveness(*plain);
     if (plain) return *plain;
     allow_keys(answer, {"effects", "role", "term", "commit", "state", "released", "violations",

@@ -10,9 +10,8 @@
 
 #include "sim/base/debugger.hpp"
 #include "sim/base/file_extension.hpp"
-#include "sim/base/process/programs.hpp"
 #include "sim/hosted/child/answer.hpp"
-#include "sim/hosted/child/embedded.hpp"
+#include "sim/hosted/child/interpreter.hpp"
 #include "sim/hosted/child/mailbox.hpp"
 #include "sim/scenario/document.hpp"
 
@@ -43,35 +42,14 @@ Duration step_timeout() {
                            sim::in_quotes(setting));
 }
 
-// The library travels in the environment, so that a protocol runs wherever this program does.
-// A fixed hash seed makes the order of Python's sets repeatable.
-std::vector<std::string> command_for(const std::string& program) {
-  if (!sim::has_extension(program, ".py")) {
-    if (access(program.c_str(), X_OK) != 0)
-      throw std::runtime_error("is neither a .py file nor executable; try chmod +x");
-    return {program};
-  }
-  if (!is_in_path("python3")) throw std::runtime_error("python3 is not in PATH; install it");
-  constexpr const char* bootstrap =
-      "import os, sys; sys.path[:] = filter(None, sys.path); name = 'lockstep_machine'; "
-      "module = sys.modules[name] = type(sys)(name); "
-      "exec(compile(os.environ.pop('LOCKSTEP_LIBRARY'), name, 'exec'), vars(module)); "
-      "module.serve(sys.argv[1])";
-  return {"env",
-          std::string("LOCKSTEP_MAILBOX=") + python_mailbox,
-          std::string("LOCKSTEP_REUSE=") + python_reuse,
-          std::string("LOCKSTEP_DETERMINISM=") + python_determinism,
-          std::string("LOCKSTEP_ISOLATION=") + python_isolation,
-          std::string("LOCKSTEP_DECLARATIONS=") + python_declarations,
-          "PYTHONHASHSEED=0",
-          std::string("LOCKSTEP_LIBRARY=") + python_library,
-          std::string("LOCKSTEP_INSPECTOR=") + python_inspector,
-          std::string("LOCKSTEP_DEBUGGER=") + python_debugger,
-          "python3",
-          "-B",
-          "-c",
-          bootstrap,
-          program};
+std::unique_ptr<Connection> start_program(const std::string& program) {
+  // A fixed hash seed makes the order of Python's sets repeatable.
+  if (sim::has_extension(program, ".py"))
+    return std::make_unique<Connection>(interpreter_command(program),
+                                        std::vector<std::string>{"PYTHONHASHSEED=0"});
+  if (access(program.c_str(), X_OK) != 0)
+    throw std::runtime_error("is neither a .py file nor executable; try chmod +x");
+  return std::make_unique<Connection>(std::vector{program});
 }
 
 }  // namespace
@@ -84,12 +62,12 @@ Client::Client(std::string program, bool busy, Process process)
   const auto found = std::find_if(idle.rbegin(), idle.rend(),
                                   [&](const IdleProcess& one) { return one.kind == process; });
   ready_ = found != idle.rend();
-  connection_ =
-      ready_ ? std::move(found->connection) : std::make_unique<Connection>(command_for(program_));
+  connection_ = ready_ ? std::move(found->connection) : start_program(program_);
   if (ready_) idle.erase(std::next(found).base());
   pid_t answering = connection_->process();
   if (is_library_ && process == Process::unused)
     answering = static_cast<pid_t>(need_integer(ask(R"({"op":"branch"})"), "process"));
+  connection_->allowance().watch(answering);
   if (busy) core_.emplace(answering);
   if (busy && core_->can_separate() && getpid() == main_process) spin_.emplace();
 }
@@ -164,6 +142,8 @@ JsonTree Client::exchange_lines(std::string command, Duration timeout, const Lin
 
 // A program may answer SIGINT with an error whose details show where it was.
 void Client::report_timeout(Duration timeout) {
+  const Duration allowed = timeout + connection_->allowance().time();
+  connection_->allowance() = {};  // the process is not used again
   kill(connection_->process(), SIGINT);
   std::string details;
   try {
@@ -173,7 +153,7 @@ void Client::report_timeout(Duration timeout) {
   }
   throw hosted::MachineFailed(
       hosted::machine_failure,
-      "did not answer within " + to_text(timeout) +
+      "did not answer within " + to_text(allowed) +
           "; look for an endless loop or unflushed output, or raise LOCKSTEP_STEP_TIMEOUT",
       details);
 }

@@ -12,24 +12,30 @@
 #include "core/base/time.hpp"
 #include "sim/base/process/child.hpp"
 #include "sim/hosted/child/mailbox.hpp"
+#include "sim/hosted/child/size_allowance.hpp"
 
 namespace lockstep::child {
 
 class Connection {
  public:
+  // Of a line that is no JSON object. An object may have largest_transfer() bytes.
   static constexpr std::size_t max_line_bytes = 16 << 20;
 
-  // Throws std::runtime_error if no process can be started.
-  explicit Connection(std::vector<std::string> command);
+  // Each of the `variables` is NAME=VALUE. Throws std::runtime_error if no process can be started.
+  explicit Connection(std::vector<std::string> command, std::vector<std::string> variables = {});
   ~Connection();  // kills the process and its process group
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  // Both throw hosted::MachineFailed if the process has ended or breaks the line discipline.
+  // Both throw hosted::MachineFailed if the process has ended or breaks the line discipline. Both
+  // add allowance() to the timeout.
   // Returns false after the timeout.
   [[nodiscard]] bool write_line(std::string line, Duration timeout);
   // Returns nothing after the timeout. The line is valid until the next call.
   [[nodiscard]] std::optional<std::string_view> read_line(Duration timeout);
+
+  // For the latest command.
+  [[nodiscard]] SizeAllowance& allowance() { return allowance_; }
 
   // Passes all further lines through a mailbox that the process has accepted.
   void use(std::unique_ptr<Mailbox> mailbox) { mailbox_ = std::move(mailbox); }
@@ -51,6 +57,7 @@ class Connection {
   };
 
   [[nodiscard]] bool has_ended() const;
+  [[nodiscard]] bool may_wait(Duration left) const;
   [[nodiscard]] bool wait_for(int file, short event, Duration& left);
   [[nodiscard]] std::optional<std::string_view> read_pipe(Duration timeout);
   End kill_group();
@@ -64,6 +71,7 @@ class Connection {
   std::string line_;
   std::unique_ptr<Mailbox> mailbox_;
   std::uint64_t commands_ = 0;
+  SizeAllowance allowance_;
 };
 
 }  // namespace lockstep::child

@@ -27,13 +27,18 @@ std::string payload_members(const Payload& payload) {
 
 }  // namespace
 
+std::string records_member(std::span<const Payload> records) {
+  std::string member = R"("records":[)";
+  for (const Payload& record : records)
+    member += (&record == records.data() ? "{" : ",{") + payload_members(record) + "}";
+  member += ']';
+  return member;
+}
+
 std::string event_members(const hosted::Event& event) {
   return std::visit(
       Overloaded{[](const Started<Payload>& e) {
-                   std::string records;
-                   for (const Payload& record : e.records)
-                     records += (records.empty() ? "{" : ",{") + payload_members(record) + "}";
-                   return R"("event":"started","records":[)" + records + "]";
+                   return R"("event":"started",)" + records_member(e.records);
                  },
                  [](const Received<Payload>& e) {
                    return fmt::format(R"("event":"received","from":{},{})", e.from.value(),

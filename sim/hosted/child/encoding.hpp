@@ -1,6 +1,8 @@
 // Converts between the simulator's values and the JSON of the step protocol.
 #pragma once
 
+#include <span>
+
 #include "core/base/random.hpp"
 #include "core/quorum/committee.hpp"
 #include "sim/hosted/child/answer.hpp"
@@ -9,6 +11,7 @@ namespace lockstep::child {
 
 using Groups = std::vector<std::vector<std::uint32_t>>;
 
+[[nodiscard]] std::string records_member(std::span<const hosted::Payload> records);
 // Empty for an event that programs do not receive.
 [[nodiscard]] std::string event_members(const hosted::Event& event);
 // With connections, two types of request stand for the events `connected` and `disconnected`.
