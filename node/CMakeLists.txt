@@ -3,6 +3,9 @@ find_package(OpenSSL 3 REQUIRED)
 find_package(SQLite3 3.37 REQUIRED)
 find_package(EXPAT REQUIRED)
 
+# The generic node's HTTP port uses these files too, and links none of the server.
+set(web ${CMAKE_CURRENT_SOURCE_DIR}/auth/origin_policy.cpp ${CMAKE_CURRENT_SOURCE_DIR}/telemetry/exposition.cpp)
+
 # node_library(NAME [COLD] FOLDERS FOLDER... [LINKS LIBRARY...]) makes lockstep_node_NAME of the files directly in
 # these folders, as one unit of compilation.
 function(node_library name)
@@ -10,6 +13,7 @@ function(node_library name)
   list(TRANSFORM library_FOLDERS APPEND /*.cpp)
   file(GLOB sources CONFIGURE_DEPENDS ${library_FOLDERS})
   list(FILTER sources EXCLUDE REGEX "_test\\.cpp$")
+  list(REMOVE_ITEM sources ${web})
   add_library(lockstep_node_${name} STATIC ${sources})
   target_link_libraries(lockstep_node_${name} PUBLIC lockstep_asio lockstep_json fmt::fmt ${library_LINKS})
   if(library_COLD)
@@ -24,7 +28,11 @@ node_library(config COLD FOLDERS config crypto system LINKS OpenSSL::Crypto)
 node_library(client FOLDERS ${PROJECT_SOURCE_DIR}/clients/cpp LINKS lockstep_net_http)
 node_library(membership COLD FOLDERS membership LINKS ${http} lockstep_net_storage lockstep_net_transport)
 node_library(audit COLD FOLDERS services/election/audit LINKS SQLite::SQLite3)
-node_library(telemetry FOLDERS telemetry LINKS ${http})
+add_library(lockstep_node_web STATIC ${web})
+target_link_libraries(lockstep_node_web PUBLIC lockstep_asio lockstep_json fmt::fmt ${http})
+target_precompile_headers(lockstep_node_web REUSE_FROM node_headers)
+compile_together(ACROSS_FOLDERS lockstep_node_web)
+node_library(telemetry FOLDERS telemetry LINKS lockstep_node_web)
 node_library(services FOLDERS services/election services/files services/messages
              LINKS lockstep_node_audit lockstep_node_telemetry lockstep_net_transport lockstep_net_storage)
 node_library(server FOLDERS api auth server services services/agenda store

@@ -1,42 +1,26 @@
 #include "node/auth/admission.hpp"
 
 #include <fmt/format.h>
-#include <openssl/crypto.h>
-#include <strings.h>
 
 #include <algorithm>
 
 #include "core/base/sha256.hpp"
 #include "net/http/response_text.hpp"
 #include "net/true_random.hpp"
+#include "node/auth/bearer.hpp"
 
 namespace lockstep::node {
 namespace {
 
 using Verdict = Admission::Verdict;
 
-bool same_secret(std::string_view given, const std::string& known) {
-  return !known.empty() && given.size() == known.size() &&
-         CRYPTO_memcmp(given.data(), known.data(), known.size()) == 0;
-}
-
 std::string_view secret_in(const net::HttpRequest& request) {
-  constexpr std::string_view scheme = "Bearer ";
-  if (const auto* header = request.header("authorization")) {
-    if (strncasecmp(header->c_str(), scheme.data(), scheme.size()) != 0) return {};
-    return std::string_view(*header).substr(scheme.size());
-  }
+  if (const auto* header = request.header("authorization")) return bearer_secret(*header);
   // Addresses end up in histories and logs: only where a browser has no other way (RFC 6750, 2.3).
   const bool streams = request.websocket || request.parameter("watch") != nullptr;
   const auto* given =
       request.method == "GET" && streams ? request.parameter("access_token") : nullptr;
   return given == nullptr ? std::string_view() : *given;
-}
-
-net::HttpResponse unauthorized(std::string_view reason) {
-  net::HttpResponse response = net::refusal_response(401, reason);
-  response.headers.emplace_back("WWW-Authenticate", "Bearer");
-  return response;
 }
 
 Admission refuse(net::HttpResponse response) {
@@ -99,7 +83,7 @@ Admission while_closed(const net::HttpRequest& request, std::string_view secret,
   // Until the log has it, somebody must be able to found the cluster or finish its upgrade.
   if (!known.tokens.is_closed() && same_secret(secret, config.first_token))
     return {Verdict::pass, kv::the_operator, true};
-  return refuse(unauthorized(kv::advice_on(kv::Why::unknown_token)));
+  return refuse(unauthorized_response(kv::advice_on(kv::Why::unknown_token)));
 }
 
 }  // namespace
@@ -118,7 +102,7 @@ Admission admission_of(const net::HttpRequest& request, Caller caller, const Con
     return {Verdict::pass, closed || caller == Caller::admin ? kv::the_operator : kv::anybody,
             true};
   if (!closed) return while_open(request, secret, caller, config, known);
-  if (secret.empty()) return refuse(unauthorized(kv::advice_on(kv::Why::unknown_token)));
+  if (secret.empty()) return refuse(unauthorized_response(kv::advice_on(kv::Why::unknown_token)));
   if (const auto id = known.tokens.with_hash(sha256(secret))) return by_token(*id, caller, known);
   return while_closed(request, secret, config, known);
 }
@@ -130,7 +114,7 @@ net::HttpResponse no_admin(const net::HttpRequest& request, const Config& config
         "admin requests are accepted only from this host; set admin.remote to allow other hosts");
   if (config.admin_token.empty())
     return net::refusal_response(403, "no admin.token is configured, so admin calls are refused");
-  return unauthorized("send Authorization: Bearer and the admin.token");
+  return unauthorized_response("send Authorization: Bearer and the admin.token");
 }
 
 std::string make_secret() {

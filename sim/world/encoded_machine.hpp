@@ -22,6 +22,15 @@ struct EncodedEffect {
   std::string name = {}, wrapped = {};  // of a message, as in MessageKind
   TimerEpoch epoch = {};
   Instant at = {};
+  // Of an answer or notice, from EncodedMachine::step.
+  std::optional<RequestId> request = {};  // none for a notice
+  std::string json = {};                  // {"type":…,"body":{…}}
+};
+
+// A state machine's role, as in traces.
+struct EncodedRole {
+  std::string_view name = "node";
+  std::uint64_t term = 0, commit = 0;
 };
 
 class EncodedMachine {
@@ -42,6 +51,7 @@ class EncodedMachine {
                                             std::vector<EncodedEffect>& effects) = 0;
   // How many records are no longer needed, counted from the first one of the Started event.
   [[nodiscard]] virtual std::uint64_t obsolete_records() const = 0;
+  [[nodiscard]] virtual EncodedRole role() const { return {}; }
 };
 
 }  // namespace lockstep::sim

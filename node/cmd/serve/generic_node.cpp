@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/disk_watch.hpp"
 #include "sim/program/common/version.hpp"
 #include "sim/world/encoded_events.hpp"
 #include "sim/world/registry.hpp"
@@ -16,15 +17,7 @@ constexpr unsigned steps_between_polls = 256;
 // which would cost up to a fifth of the node's time.
 constexpr unsigned most_quiet_steps = 20;
 constexpr Duration journal_period = milliseconds(100);
-
-// The receiver holds a message until it is due. Thus the real latency counts towards the
-// scenario's, and a message in flight survives a crash of its sender.
-struct Envelope {
-  std::uint64_t tag = 0;
-  Instant due;
-  std::string message;
-  LOCKSTEP_FIELDS(Envelope, tag, due, message);
-};
+constexpr Duration disk_timeout = seconds(5);  // beyond the time that a slow disk needs
 
 sim::Scenario with_own_config(const sim::Scenario& scenario, NodeId node) {
   const auto own = scenario.servers.find(node);
@@ -58,6 +51,7 @@ GenericNode::GenericNode(net::asio::io_context& io, const sim::Scenario& scenari
       transport_(
           io, transport_options(),
           [this](NodeId from, std::string_view envelope) { return receive(from, envelope); }, log),
+      large_messages_(io, transport_, log),
       alarm_(io, [this](TimerEpoch) { work(); }),
       journal_alarm_(io, [this](TimerEpoch) { end_journal_period(); }) {
   network_.links.resize(scenario.nodes);
@@ -80,6 +74,28 @@ net::TransportOptions GenericNode::transport_options() const {
 bool GenericNode::is_connected() const {
   const auto peers = transport_.status();
   return std::all_of(peers.begin(), peers.end(), [](const auto& peer) { return peer.connected; });
+}
+
+NodeStatus GenericNode::status() const {
+  NodeStatus status = counts_;
+  status.node = self_;
+  status.role = machine_->role();
+  status.peers = transport_.status();
+  for (net::PeerStatus& peer : status.peers) {
+    peer.queued_bytes += large_messages_.waiting_bytes(peer.id);
+    peer.dropped_messages += large_messages_.dropped(peer.id);
+  }
+  status.is_disk_stalled =
+      writing_since_ &&
+      net::now() - *writing_since_ > disk_timeout + time_to_write(records_.syncing_bytes());
+  status.log_bytes = records_.bytes_on_disk();
+  return status;
+}
+
+std::string GenericNode::request(RequestId id, std::string_view verb) const {
+  std::optional<std::string> event = machine_->request(id, verb);
+  if (!event) throw std::runtime_error("only a scenario can carry out this action");
+  return *std::move(event);
 }
 
 // Always after the start and never decreasing, even if the estimate of this host's clock is off.
@@ -117,7 +133,10 @@ void GenericNode::apply(const real::Start& start) {
   }
   clock_.restart();
   machine_->make(self_, start.seed, settings.wiped);
-  step({sim::started_event(records_.take_recovered())});
+  std::vector<std::string> recovered = records_.take_recovered();
+  counts_.recovered_records = recovered.size();
+  Input started{sim::started_event(std::exchange(recovered, {}))};
+  step(std::move(started));
   work();
 }
 
@@ -162,6 +181,11 @@ void GenericNode::apply(const real::ResumeTime& resume) {
 bool GenericNode::receive(NodeId from, std::string_view bytes) {
   Envelope envelope;
   if (!wire::decode_into(bytes, envelope)) return false;
+  if (LargeMessages::is_part(envelope)) {
+    const std::optional<std::string> whole = large_messages_.add_part(from, envelope);
+    if (!whole) return true;
+    if (!wire::decode_into(*whole, envelope)) return false;
+  }
   const Instant due = options_.emulates ? envelope.due : now();
   inbox_.emplace(due, Input{sim::received_event(from, envelope.message), from, envelope.tag});
   // A node that stays down must not collect messages for ever.
@@ -237,6 +261,7 @@ void GenericNode::write_records() {
   flush_journal();
   flush();
   sync_due_.reset();
+  writing_since_ = net::now();
   net::asio::post(disk_thread_, [this] {
     std::exception_ptr failure;
     const Duration began = options_.meter != nullptr ? thread_cpu_time() : Duration();
@@ -249,7 +274,10 @@ void GenericNode::write_records() {
     net::asio::post(io_, [this, failure, taken] {
       if (failure) std::rethrow_exception(failure);
       if (options_.meter != nullptr) options_.meter->add_sync(taken);
-      inbox_.emplace(now(), Input{sim::persisted_event(records_.finish_sync())});
+      counts_.sync_times.add(net::now() - *std::exchange(writing_since_, std::nullopt));
+      const RecordSeq durable = records_.finish_sync();
+      counts_.written_records = durable.value();
+      inbox_.emplace(now(), Input{sim::persisted_event(durable)});
       work();
     });
   });
@@ -280,6 +308,7 @@ void GenericNode::step(Input input) {
                              options_.settings.data +
                              "; use the version of the protocol that wrote them");
   }
+  ++counts_.steps;
   for (const sim::EncodedEffect& effect : effects_) perform(effect, taken);
   records_.release(machine_->obsolete_records());
   record(std::move(taken), input.from);
@@ -318,7 +347,7 @@ real::Fate GenericNode::send(Instant at, const sim::EncodedEffect& effect) {
     if (effect.to == self_) {
       receive(self_, bytes);
     } else {
-      transport_.send(effect.to, net::Channel::reliable, bytes);
+      large_messages_.send(effect.to, std::move(bytes));
     }
   }
   return fate;
@@ -340,6 +369,7 @@ void GenericNode::record(real::Step taken, NodeId from) {
     }
     if (start_->origin_ns) journal_->set_time(*start_->origin_ns + taken.at.since_start().ns());
     journal_->append(entry);
+    if (entry.event.capacity() > journal::frame_bytes) std::string().swap(entry.event);
     if (period_steps_ == 0 && !busy_) journal_alarm_.set({}, net::now() + journal_period);
     if (++period_steps_ > most_quiet_steps) busy_ = true;
   }

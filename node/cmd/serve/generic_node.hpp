@@ -17,6 +17,8 @@
 #include "net/transport/transport.hpp"
 #include "node/cmd/serve/cpu_meter.hpp"
 #include "node/cmd/serve/emulation.hpp"
+#include "node/cmd/serve/large_messages.hpp"
+#include "node/cmd/serve/monitoring.hpp"
 #include "node/cmd/serve/record_store.hpp"
 #include "sim/world/faults/clock.hpp"
 
@@ -45,9 +47,13 @@ class GenericNode {
   GenericNode(net::asio::io_context& io, const sim::Scenario& scenario, NodeOptions options,
               StepObserver& observer, net::Log& log);
 
-  [[nodiscard]] const sim::EncodedMachine& machine() const { return *machine_; }
+  [[nodiscard]] NodeId id() const { return self_; }
   [[nodiscard]] std::uint16_t port() const { return transport_.port(); }
   [[nodiscard]] bool is_connected() const;
+  // REQUIRES: the node has started.
+  [[nodiscard]] NodeStatus status() const;
+  // The event for the verb of a Tell action. Throws std::runtime_error if that is no plain request.
+  [[nodiscard]] std::string request(RequestId id, std::string_view verb) const;
 
   void apply(const real::Connect& connect);
   void apply(const real::Start& start);
@@ -100,6 +106,7 @@ class GenericNode {
   const std::unique_ptr<sim::EncodedMachine> machine_;
   RecordStore records_;
   net::Transport transport_;
+  LargeMessages large_messages_;
   net::Alarm alarm_;
   std::optional<net::JournalWriter> journal_;
   journal::Step journal_entry_;  // kept for its memory
@@ -118,6 +125,8 @@ class GenericNode {
   Timers timers_;
   std::map<std::string, Timers::iterator> timers_by_name_;
   std::optional<Instant> sync_due_;
+  std::optional<Instant> writing_since_;  // by net::now()
+  NodeStatus counts_;
   std::uint64_t last_tag_ = 0, requests_ = 0;
   std::vector<sim::EncodedEffect> effects_;
   net::asio::thread_pool disk_thread_{1};  // last, so that it is joined first

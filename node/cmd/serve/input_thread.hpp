@@ -1,5 +1,5 @@
-// Reads the standard input on a thread of its own. The input may be a file or a terminal, and its
-// end is noticed even while the state machine is stuck.
+// Reads the standard input, or another descriptor, on a thread of its own. The input may be a file
+// or a terminal, and its end is noticed even while the state machine is stuck.
 #pragma once
 
 #include <poll.h>
@@ -21,7 +21,7 @@ class InputThread {
   // Called on the thread with each piece of input, and with an empty string at the end.
   using Consumer = std::function<void(std::string)>;
 
-  explicit InputThread(const Consumer& consume) {
+  explicit InputThread(const Consumer& consume, int input = STDIN_FILENO) : input_(input) {
     if (stop_ < 0) throw std::system_error(errno, std::generic_category(), "eventfd");
     // With SIGTTIN blocked, a background job sees the end of its input instead of being stopped.
     const net::SignalsBlocked blocked;
@@ -36,15 +36,16 @@ class InputThread {
  private:
   void read_all(const Consumer& consume) const {
     for (;;) {
-      pollfd sources[] = {{stop_, POLLIN, 0}, {STDIN_FILENO, POLLIN, 0}};
+      pollfd sources[] = {{stop_, POLLIN, 0}, {input_, POLLIN, 0}};
       if (poll(sources, 2, -1) < 0) continue;
       if (sources[0].revents != 0) return;
       std::string bytes;
-      if (!real::read_some(STDIN_FILENO, bytes)) return consume({});
+      if (!real::read_some(input_, bytes)) return consume({});
       if (!bytes.empty()) consume(std::move(bytes));
     }
   }
 
+  const int input_;
   const int stop_ = eventfd(0, EFD_CLOEXEC);
   std::thread thread_;
 };

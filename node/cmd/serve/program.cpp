@@ -2,11 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <fstream>
 #include <sstream>
 
 #include "core/text/one_line.hpp"
 #include "node/cmd/serve/controlled.hpp"
 #include "node/cmd/serve/standalone.hpp"
+#include "node/config/exposure.hpp"
 #include "node/crypto/key_files.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/utc_text.hpp"
@@ -69,7 +71,66 @@ struct Flags {
   net::TlsFiles tls;
   std::string secret_key, public_keys;
   NodeOptions node;
+  ClientOptions clients;
+  HttpSettings http;
+  std::string token_file;
+  net::ServerCertificate https;
+  bool needs_http = false;  // one of the port's flags was given
 };
+
+Duration read_timeout(const std::string& text) {
+  const auto timeout = parse_duration(text);
+  if (!timeout || *timeout <= Duration() || *timeout > seconds(86'400))
+    throw BadValue("expected a duration of at most a day, such as '30 s'");
+  return *timeout;
+}
+
+std::string read_token(const std::string& path) {
+  constexpr std::size_t shortest = 16, longest = 1024;
+  std::ifstream file(path);
+  if (!file) throw BadUsage("cannot read --http-token-file " + path + "; check the path");
+  std::string token(2 * longest, '\0');
+  file.read(token.data(), std::ssize(token));
+  token.resize(static_cast<std::size_t>(file.gcount()));
+  token.erase(token.find_last_not_of(" \t\r\n") + 1);
+  const auto is_printable = [](char c) { return c > ' ' && c <= '~'; };
+  if (token.size() < shortest || token.size() > longest ||
+      !std::all_of(token.begin(), token.end(), is_printable)) {
+    throw BadUsage(
+        fmt::format("{} must hold one word of {} to {} printable characters; create it "
+                    "with: openssl rand -hex 32",
+                    path, shortest, longest));
+  }
+  return token;
+}
+
+std::optional<HttpSettings> read_http(const Flags& flags, std::uint32_t nodes, net::Log& log) {
+  HttpSettings http = flags.http;
+  if (flags.https.certificate.empty() != flags.https.key.empty())
+    throw BadUsage("HTTPS needs --https-certificate and --https-key; give both");
+  if (!flags.https.key.empty()) http.tls = flags.https;
+  if (!http.members.empty() && http.members.size() != nodes) {
+    throw BadUsage(fmt::format("the scenario has {} nodes, but --http-members lists {}; list all",
+                               nodes, http.members.size()));
+  }
+  if (http.listen.host.empty() && !http.members.empty()) http.listen = http.members[flags.id - 1];
+  if (http.listen.host.empty()) {
+    if (flags.needs_http || http.tls || !flags.token_file.empty())
+      throw BadUsage("the HTTP options need a port; add --http PORT or --http-members LIST");
+    return std::nullopt;
+  }
+  if (!flags.token_file.empty()) http.token = read_token(flags.token_file);
+  if (node::is_here({http.listen.host, http.listen.port})) return http;
+  if (http.token.empty()) {
+    throw BadUsage(
+        fmt::format("other hosts could reach the HTTP port at {}; add --http-token-file "
+                    "FILE, or listen on 127.0.0.1",
+                    http.listen.host));
+  }
+  if (!http.tls)
+    log.warning("the HTTP token travels in clear text; add --https-certificate and --https-key");
+  return http;
+}
 
 std::shared_ptr<const sim::SigningKeys> read_keys(const Flags& flags,
                                                   const sim::Scenario& scenario) {
@@ -101,6 +162,7 @@ std::shared_ptr<const sim::SigningKeys> read_keys(const Flags& flags,
 }
 
 int serve(const Flags& flags) {
+  Console& console = Console::take_over();
   sim::Scenario scenario =
       sim::load_scenario(flags.file, sim::overrides_from(flags.file, flags.overrides, {}));
   const auto& members = flags.members.members;
@@ -126,8 +188,38 @@ int serve(const Flags& flags) {
   if (settings.listen.host.empty()) settings.listen = members[flags.id - 1];
   settings.journal_setup = real::setup_for(scenario, settings.node);
   StderrLog log(net::Level::info);
-  run_standalone(scenario, options, flags.members, log);
+  ClientOptions clients = flags.clients;
+  clients.http = read_http(flags, scenario.nodes, log);
+  run_standalone(scenario, options, flags.members, clients, console.output(), log);
   return 0;
+}
+
+void add_client_flags(command_line::Word& word, Flags& flags) {
+  using command_line::read_by;
+  word.flag("--json", flags.clients.prints_json,
+            "print each answer, notice and refusal as a line of JSON");
+  word.flag("--request-bytes N",
+            command_line::within(flags.clients.request_bytes, 1, ClientOptions::most_request_bytes),
+            "maximum size of a request");
+  word.flag("--http ADDRESS", read_by([&flags](const std::string& text) {
+              const bool is_port = text.find_first_not_of("0123456789") == std::string::npos;
+              flags.http.listen = read_address(is_port ? "127.0.0.1:" + text : text);
+            }),
+            "serve requests, health and metrics at HOST:PORT, or at a PORT of 127.0.0.1 (default: "
+            "this node's entry in --http-members, or no HTTP)");
+  word.flag("--http-members LIST", read_by([&flags](const std::string& text) {
+              flags.http.members = read_members(text).members;
+            }),
+            "HTTP address of every node in order, for redirects to the leader");
+  word.flag("--http-token-file FILE", flags.token_file,
+            "token that HTTP clients must send; required unless the address is a loopback address");
+  word.flag("--http-timeout DURATION", read_by([&flags](const std::string& text) {
+              flags.http.timeout = read_timeout(text);
+              flags.needs_http = true;
+            }),
+            "how long an HTTP request waits for its reply (default: 10 s)");
+  word.flag("--https-certificate FILE", flags.https.certificate, "certificate of the HTTP port");
+  word.flag("--https-key FILE", flags.https.key, "private key of that certificate");
 }
 
 int read_command_line(int argc, char** argv) {
@@ -137,7 +229,8 @@ int read_command_line(int argc, char** argv) {
   real::Configure& settings = flags.node.settings;
   command_line::Word word(real::node_program,
                           "Run one node of any protocol on real sockets and a real disk. Read "
-                          "requests from stdin, and print answers and notices.");
+                          "requests from stdin, and print answers and notices. Optionally serve "
+                          "clients over HTTP.");
   word.argument("FILE", flags.file, "scenario file with the protocol, its config and its setup");
   word.flag("--id N", within(flags.id, 1, 65535), "number of this node").required = true;
   word.flag("--members LIST",
@@ -162,6 +255,7 @@ int read_command_line(int argc, char** argv) {
   word.flag("--tls-certificate FILE", flags.tls.certificate, "certificate with the name node-<id>");
   word.flag("--tls-key FILE", flags.tls.key, "private key of that certificate");
   word.flag("--tls-authority FILE", flags.tls.authority, "authority that signed all certificates");
+  add_client_flags(word, flags);
   word.runs([&] { return serve(flags); });
   return command_line::start(word, argc, argv);
 }

@@ -16,6 +16,7 @@
 #include "sim/world/encoded_machine.hpp"
 #include "sim/world/faults/message_kind.hpp"
 #include "sim/world/hooks.hpp"
+#include "sim/world/output_writer.hpp"
 
 namespace lockstep::sim {
 
@@ -72,7 +73,15 @@ class EncodedMachineOf final : public EncodedMachine {
     effects_.clear();
     machine_->step(now, event, effects_);
     const std::uint64_t digest = journal::digest_of(effects_);
-    for (auto& effect : effects_) encode(effect, contents_, 0, out);
+    for (auto& effect : effects_) {
+      if (const auto* answer = std::get_if<Answer<typename A::Reply>>(&effect)) {
+        add_output(answer->id, answer->reply, out);
+      } else if (const auto* notify = std::get_if<Notify<typename A::Notice>>(&effect)) {
+        add_output(std::nullopt, notify->notice, out);
+      } else {
+        encode(effect, contents_, 0, out);
+      }
+    }
     return digest;
   }
 
@@ -87,6 +96,11 @@ class EncodedMachineOf final : public EncodedMachine {
     } else {
       return 0;
     }
+  }
+
+  [[gnu::cold]] EncodedRole role() const override {
+    const auto view = P::role(*machine_);
+    return {view.role, view.term, view.commit};
   }
 
   using A = typename P::Machine::Alphabet;
@@ -123,6 +137,15 @@ class EncodedMachineOf final : public EncodedMachine {
   }
 
  private:
+  static void add_output(std::optional<RequestId> request, const auto& value,
+                         std::vector<EncodedEffect>& out) {
+    EncodedEffect& added = out.emplace_back();
+    added.request = request;
+    added.bytes = request ? "answer #" + std::to_string(request->value()) + " " : "notify ";
+    OutputWriter(OutputWriter::Form::text, added.bytes).put_named(value);
+    OutputWriter(OutputWriter::Form::json, added.json).put_named(value);
+  }
+
   const Scenario& scenario_;
   const typename P::Config config_;
   std::optional<typename P::Machine> machine_;
