@@ -1,6 +1,7 @@
 #include "net/journal/journal_file.hpp"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -31,6 +32,13 @@ std::uint64_t JournalFile::growth(std::uint64_t content_bytes) const {
   const std::uint64_t frames = (content_bytes + journal::frame_bytes - 1) / journal::frame_bytes;
   return (size_ == 0 ? journal::first_line.size() : 0) + content_bytes +
          frames * wire::frame_overhead;
+}
+
+bool JournalFile::is_in_place() const {
+  struct stat opened {};
+  struct stat named {};
+  return ::fstat(file_.descriptor(), &opened) == 0 && ::stat(path_.c_str(), &named) == 0 &&
+         opened.st_dev == named.st_dev && opened.st_ino == named.st_ino;
 }
 
 void JournalFile::append(std::string_view content) {

@@ -39,6 +39,9 @@ class JournalFile {
   void append(std::string_view content);
   // Returns by how many bytes the file grows when content of this size is appended.
   [[nodiscard]] std::uint64_t growth(std::uint64_t content_bytes) const;
+  // False if the file was deleted, renamed or replaced.
+  [[nodiscard]] bool is_in_place() const;
+  [[nodiscard]] const std::filesystem::path& path() const { return path_; }
   [[nodiscard]] std::uint64_t size() const { return size_; }
 
  private:

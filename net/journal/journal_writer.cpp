@@ -154,6 +154,7 @@ void JournalWriter::flush() {
     if (checkpoint_) collect_checkpoint();
     if (buffer_.empty()) return;
     write_buffer();
+    if (!file_->is_in_place()) replace_lost_segment();
     if (save_ && !checkpoint_ && since_checkpoint_ >= checkpoint_interval_) {
       begin_checkpoint();
     } else if (file_->size() >= std::min(options_.max_bytes / 16, largest_segment)) {
@@ -165,6 +166,15 @@ void JournalWriter::flush() {
     warn_(std::string("the journal has stopped: ") + error.what() +
           "; fix this and restart the node to record again");
   }
+}
+
+// A replay can go on at the next checkpoint, so that one is due at once.
+void JournalWriter::replace_lost_segment() {
+  const std::string lost = file_->path().string();
+  begin_segment();
+  since_checkpoint_ = std::max(since_checkpoint_, checkpoint_interval_);
+  warn_(lost + " was deleted or moved, so its steps are missing from the journal, which goes on " +
+        "in a new file; stop the node before you move a journal");
 }
 
 void JournalWriter::write_buffer() {

@@ -56,6 +56,7 @@ class JournalWriter {
   void claim_directory();
   void require_own(const std::filesystem::path& segment) const;
   void begin_segment();
+  void replace_lost_segment();
   void write_buffer();
   void make_room(std::uint64_t bytes);
   void begin_checkpoint();

@@ -139,6 +139,15 @@ TEST_CASE_FIXTURE(Recorder, "a write error ends the recording with one warning")
   CHECK(warnings.find('\n') == warnings.size() - 1);
 }
 
+TEST_CASE_FIXTURE(Recorder, "the recording goes on in a new file if its file is deleted") {
+  start();
+  fs::remove(fs::path(directory) / journal::file_name(1, journal::segment_suffix));
+  record(3, 1000);
+  CHECK(warnings.find("was deleted or moved") != std::string::npos);
+  CHECK(warnings.find('\n') == warnings.size() - 1);
+  CHECK(fs::file_size(fs::path(directory) / journal::file_name(2, journal::segment_suffix)) > 2000);
+}
+
 TEST_CASE("a step's record is its wire encoding, for numbers of every length") {
   for (unsigned shift = 0; shift < 64; ++shift) {
     for (const std::uint64_t bits : {UINT64_MAX, std::uint64_t{1} << 63, 0x9E37'79B9'7F4A'7C15}) {
