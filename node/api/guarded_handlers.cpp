@@ -144,7 +144,10 @@ void Api::write_guarded(Exchange& exchange) {
   if (!takes_fence(exchange, brought) || (deletes && lacks_level(exchange))) return;
   if (!leadership::store_guards(driver_.raft()))
     return part->api().act(exchange.name, request, answer);
-  if (driver_.is_full()) return answer(answers::disk_full());
+  // Any other member with a full disk names the leader.
+  const NodeId elected = part->election().machine().leader();
+  if (driver_.is_full() && (elected == config_.id || elected == nobody))
+    return answer(answers::disk_full());
 
   kv::Guard guard{{},
                   std::move(exchange.name),

@@ -27,6 +27,8 @@ void ElectionApi::ask(advanced_bully::Request request, const Respond& answer,
 
 void ElectionApi::act(const std::string& key, const net::HttpRequest& request,
                       const Respond& answer) {
+  if (const NodeId leader = election_.machine().leader(); leader != nobody && leader != config_.id)
+    return answer(elsewhere(leader, request.target));
   ask(advanced_bully::Guard{key, request.body}, answer,
       [this, answer, target = request.target](auto&& reply) {
         answer(reply ? response_of(*reply, target) : unknown("timed_out"));
