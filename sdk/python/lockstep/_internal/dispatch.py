@@ -56,10 +56,24 @@ class Dispatcher:
         elif event in ("connected", "disconnected") and hasattr(machine, event):
             getattr(machine, event)(command["peer"])
         elif event == "started":
-            type(machine).__init__(machine)
-            for record in command["records"]:
-                self.dispatch(machine, "on_record", record)
+            self.recover(machine, command["records"], is_first=True)
             machine.start()
+        elif event == "recovered":
+            machine.start()
+
+    def recover(self, machine: Machine, records: list[Json], is_first: bool) -> None:
+        if is_first:
+            type(machine).__init__(machine)
+        for record in records:
+            self.dispatch(machine, "on_record", record)
+
+    def op_recover(self, command: Json) -> None:
+        """Takes one part of a long log. After the last part, the event `recovered` stands for `started`."""
+        machine = self.machines[command["machine"]]
+        machine.now = command["now"]
+        if determinism.installed:
+            determinism.installed.follow(machine)
+        self.recover(machine, command["records"], command["first"])
 
     def fire(self, machine: Machine, label: str) -> None:
         name, arguments = machine._lockstep.timers.pop(label)

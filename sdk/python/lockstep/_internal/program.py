@@ -6,6 +6,7 @@ import ast
 import copy
 import functools
 import importlib.machinery
+import inspect
 import os
 import sys
 import traceback
@@ -19,7 +20,7 @@ from . import determinism, registry
 from .check_lookup import require_callable_checks, require_effective_asserts, require_executed_decorators
 from .declarations import Review
 from .description import describe
-from .encoding import Json, codec_of
+from .encoding import Codec, Json, codec_of
 from .inspector import Inspector
 from .origins import is_library_file
 from .protocol import Protocol
@@ -61,6 +62,18 @@ class Program:
     def service(self) -> Service:
         """The model keeps no state here, so one load serves all runs."""
         return typing.cast(Service, getattr(self.load().machine, "service"))
+
+    @functools.cached_property
+    def requests(self) -> dict[str, tuple[Codec, str]]:
+        return self.load().handlers["on_request"]
+
+    def validate(self, command: Json) -> Json:
+        """Checks the types in a request that a client has sent to a real node."""
+        codec, _ = self.requests[command["type"]]
+        if codec.accepts(command["body"]):
+            return {}
+        fields = ", ".join(f"{field.name}: {inspect.formatannotation(hint)}" for field, hint in codec.fields)
+        return {"problem": f"the arguments do not fit {codec.kind.__name__}({fields}); correct their types"}
 
     @functools.cached_property
     def debugger(self) -> Debugger:
@@ -139,6 +152,8 @@ class Program:
             return self.session.op_step(command)
         if op == "apply":
             return self.service.apply(command)
+        if op == "validate":
+            return self.validate(command)
         if op == "describe":
             return self.describe()
         if op in ("variables", "branch", "checked", "close"):

@@ -10,7 +10,9 @@ from ..cluster import Notice
 if TYPE_CHECKING:
     from .session import Session
 
-_MAX_EFFECTS = 100_000  # of one step
+_MAX_EFFECTS = 100_000  # messages and timer changes of one step
+# A snapshot or a recovery may have one of these for each item of the state, so only the timeout limits them.
+_UNLIMITED_EFFECTS = ('{"effect":"persist"', '{"effect":"notify"', '{"effect":"answer"')
 
 
 @dataclasses.dataclass
@@ -29,8 +31,17 @@ class Runtime:
 
     def emit(self, effect: str) -> None:
         if len(self.effects) >= _MAX_EFFECTS:
-            raise RuntimeError(f"more than {_MAX_EFFECTS} effects in one step; look for an endless loop")
+            self.limit_effects()
         self.effects.append(effect)
+
+    def limit_effects(self) -> None:
+        """Counts only when the number of effects has doubled, so that the total time is linear."""
+        multiple, rest = divmod(len(self.effects), _MAX_EFFECTS)
+        if rest or multiple.bit_count() > 1:
+            return
+        if sum(not effect.startswith(_UNLIMITED_EFFECTS) for effect in self.effects) >= _MAX_EFFECTS:
+            raise RuntimeError(f"more than {_MAX_EFFECTS} messages and timer changes in one step; look for an "
+                               "endless loop")
 
     def sending(self, to: int, message: object) -> str:
         if type(to) is not int or not 1 <= to <= len(self.session.nodes):
