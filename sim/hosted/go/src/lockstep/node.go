@@ -3,6 +3,7 @@ package lockstep
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"math/rand"
 	"time"
 )
@@ -28,7 +29,8 @@ type Payload struct {
 }
 
 // Decode stores the body in the value that target points to. If a traitor or a fault has made a message unfit for that
-// value, Decode ends the step, so that the message is dropped. Any other error is a panic.
+// value, Decode ends the step, so that the message is dropped. On a real node, an unfit request likewise gets the reply
+// invalid_request. Any other error is a panic.
 func (p Payload) Decode(target any) {
 	if len(p.Body) == 0 {
 		return
@@ -45,15 +47,19 @@ type unfitBody struct {
 	body json.RawMessage
 }
 
-// stepUnlessUnfit delivers a message that a traitor or a fault may have changed.
-func stepUnlessUnfit(machine Machine, event Event) {
+// stepUnlessUnfit delivers a message that a traitor or a fault may have changed, or a request from a real client. It
+// returns an error if the machine could not decode the body.
+func stepUnlessUnfit(machine Machine, event Event) (err error) {
 	defer func() {
 		cause := recover()
-		if unfit, ok := cause.(unfitBody); cause != nil && !(ok && bytes.Equal(unfit.body, event.Body)) {
+		unfit, ok := cause.(unfitBody)
+		if cause != nil && !(ok && bytes.Equal(unfit.body, event.Body)) {
 			panic(cause)
 		}
+		err = unfit.error
 	}()
 	machine.Step(event)
+	return nil
 }
 
 // Event is the input of a step. Each member names the kinds that set it.
@@ -76,9 +82,9 @@ type Node struct {
 	Random *rand.Rand    // seeded differently for each node and each start
 	Folder string        // with Description.Folders: a folder that survives a crash
 
-	config  json.RawMessage
-	records uint64
-	effects []effect
+	config                     json.RawMessage
+	records, durable, released uint64
+	effects                    []effect
 }
 
 type effect struct {
@@ -117,6 +123,14 @@ func (n *Node) Persist(kind string, body any) uint64 {
 	n.emit(effect{Effect: "persist", Type: kind}, body)
 	n.records++
 	return n.records
+}
+
+// DiscardRecords allows the deletion of all records that are older than the durable record with this number.
+func (n *Node) DiscardRecords(before uint64) {
+	if before == 0 || before > n.durable {
+		panic(fmt.Sprintf("record %d is not durable; call DiscardRecords after the event Persisted", before))
+	}
+	n.released = before
 }
 
 // Reply answers the request with this ID, in the same step or a later one.

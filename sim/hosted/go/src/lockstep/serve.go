@@ -51,6 +51,7 @@ type command struct {
 	Folder  string
 	Config  json.RawMessage
 	Checks  bool
+	Clients bool
 	Traced  bool
 	Crashed bool
 	Altered bool
@@ -158,18 +159,26 @@ func (s *session[M]) destroy(number uint64) {
 func (s *session[M]) step(c command) any {
 	node, machine := s.machines[c.Machine].node, s.machines[c.Machine].machine
 	node.Now = c.Now
+	if c.Kind == Persisted {
+		node.durable = c.Upto
+	}
 	if c.Kind == Received && (c.Altered || s.faulty[c.From]) {
-		stepUnlessUnfit(machine, c.Event)
+		_ = stepUnlessUnfit(machine, c.Event) // an unfit message is dropped
+	} else if c.Kind == Requested && !s.open.Checks && !s.open.Clients {
+		if err := stepUnlessUnfit(machine, c.Event); err != nil {
+			node.Reply(c.ID, "invalid_request", map[string]string{"reason": err.Error()})
+		}
 	} else {
 		machine.Step(c.Event)
 	}
 	result := struct {
 		Effects []effect `json:"effects,omitempty"`
 		Status
+		Released   uint64          `json:"released,omitempty"`
 		State      string          `json:"state,omitempty"`
 		Violations []violation     `json:"violations,omitempty"`
 		Unsettled  json.RawMessage `json:"unsettled,omitempty"`
-	}{Effects: node.effects, Violations: s.violatedInvariants()}
+	}{Effects: node.effects, Released: node.released, Violations: s.violatedInvariants()}
 	node.effects = nil
 	if reporter, ok := any(machine).(StatusReporter); ok {
 		result.Status = reporter.Status()
