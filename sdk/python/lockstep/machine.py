@@ -111,10 +111,11 @@ class Machine:
 
     def choose(self, options: Iterable[_T]) -> _T:
         """Returns one of the options. A run draws it from the seed, and `lockstep explore` tries every option."""
-        listed = options if isinstance(options, range) else tuple(options)
+        listed: Sequence[Any] = options if isinstance(options, range) else tuple(options)
         if not listed:
             raise ValueError("there is nothing to choose from; pass at least one option")
-        return listed[int(self._lockstep.session.uncached_call("choose", f'"count":{len(listed)}'))]
+        chosen: _T = listed[int(self._lockstep.session.uncached_call("choose", f'"count":{len(listed)}'))]
+        return chosen
 
     def send(self, to: int, message: object) -> None:
         """Tries once to send a copy of the message."""

@@ -128,7 +128,7 @@ class Review:
         for file, tree in self.trees.items():
             for node in ast.walk(tree):
                 for call in self.misplaced_values(node):
-                    kind = self.global_named(call.func, file) if isinstance(call, ast.Call) else None
+                    kind: Any = self.global_named(call.func, file) if isinstance(call, ast.Call) else None
                     if (right := _attribute_for(kind)) and not self.has_declaration(right):
                         raise self.ignored(f"{os.path.basename(file)}:{call.lineno}", kind.__name__, right)
 

@@ -55,7 +55,8 @@ def converter(hint: Any, encode: bool) -> Convert:
     if origin is bytes:
         return lambda value: value.hex() if encode else bytes.fromhex(value)
     if dataclasses.is_dataclass(origin):  # looked up late, because a type may contain itself
-        return lambda value: codec_of(origin).encode(value) if encode else codec_of(origin).decode(value)
+        kind: Any = origin
+        return lambda value: codec_of(kind).encode(value) if encode else codec_of(kind).decode(value)
     if isinstance(origin, enum.EnumMeta):
         return lambda value: value.name if encode else hint[value]
     if origin in (typing.Union, types.UnionType):
@@ -113,7 +114,8 @@ def _has_type(value: Any, hint: Any) -> bool:
     if not isinstance(value, (int, float) if origin is float else origin):
         return False
     if dataclasses.is_dataclass(origin):
-        return all(_has_type(getattr(value, field.name), inner) for field, inner in codec_of(origin).fields)
+        kind: Any = origin
+        return all(_has_type(getattr(value, field.name), inner) for field, inner in codec_of(kind).fields)
     return not arguments or _items_have_types(value, arguments)
 
 
@@ -141,11 +143,11 @@ class Codec:
     """Converts the instances of one dataclass."""
 
     def __init__(self, kind: Any) -> None:
+        self.kind = kind
         if not dataclasses.is_dataclass(kind):
             raise TypeError(f"{getattr(kind, '__name__', kind)} is not a dataclass; messages, requests, replies, "
                             "records, notices and the config must be")
-        self.kind = kind
-        self.name = re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", kind.__name__).lower()
+        self.name = re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", self.kind.__name__).lower()
         hints = typing.get_type_hints(kind)
         self.fields = [(field, hints[field.name]) for field in dataclasses.fields(kind) if field.init]
         self.encoders = {field.name: converter(hint, True) for field, hint in self.fields}
