@@ -44,11 +44,11 @@ struct SearchConfig {
 
 struct TransferConfig {
   std::uint32_t max_files = 4096;       // in the index
-  std::uint32_t max_fetches = 4;        // at a time; others wait
+  std::uint32_t max_fetches = 4;        // that download at a time; others wait
   std::uint32_t max_sources = 8;        // of one file at a time
-  std::uint32_t window = 4;             // chunks asked of one source at a time
+  std::uint32_t window = 4;             // most chunks of one file asked of one source at a time
   std::uint32_t max_writing = 64;       // chunks of one file that wait for the disk
-  Duration chunk_timeout = seconds(2);  // after which a chunk is asked of somebody else
+  Duration chunk_timeout = seconds(2);  // the least silence before a chunk is asked again
   std::uint32_t patience = 3;           // time-outs in a row after which a source is dropped
   Duration retry = seconds(1);          // between two searches for sources
   std::uint32_t max_searches = 30;      // in vain, one after the other: the fetch fails

@@ -1,5 +1,7 @@
 #include "core/flood/fetching.hpp"
 
+#include <algorithm>
+
 namespace lockstep::flood {
 
 void Fetching::verify() {
@@ -46,15 +48,42 @@ std::optional<Instant> Fetching::due() const {
   if (finishing) return first;
   for (const auto& [node, supplier] : suppliers) {
     if (supplier.map_until) at(*supplier.map_until);
-    for (const auto& [number, until] : supplier.asked) at(until);
     if (may_ask_map(supplier)) at(supplier.map_again);
   }
   return first;
 }
 
 void Fetching::release(Supplier& supplier) {
-  for (const auto& [number, until] : supplier.asked) taken.reset(number);
+  for (const auto& [number, at] : supplier.asked) taken.reset(number);
   supplier.asked.clear();
+}
+
+bool Fetching::may_gain_from(const Supplier& supplier) const {
+  return !supplier.has || !supplier.asked.empty() ||
+         supplier.has->next_without(durable, 0) < chunks();
+}
+
+bool Fetching::has_source() const {
+  return std::any_of(suppliers.begin(), suppliers.end(),
+                     [this](const auto& each) { return may_gain_from(each.second); });
+}
+
+bool Fetching::lacks(std::uint32_t number) const {
+  if (finishing || number >= chunks()) return false;
+  return !taken.test(number) ||
+         std::any_of(suppliers.begin(), suppliers.end(),
+                     [&](const auto& each) { return each.second.asked.contains(number); });
+}
+
+void Fetching::withdraw_request(std::uint32_t number) {
+  for (auto& [node, supplier] : suppliers) supplier.asked.erase(number);
+}
+
+void Fetching::expect(NodeId node, std::uint32_t number, Instant now) {
+  Supplier* const supplier = suppliers.find(node);
+  if (supplier == nullptr || finishing || number >= chunks() || taken.test(number)) return;
+  taken.set(number);
+  supplier->asked.insert(number, now);
 }
 
 }  // namespace lockstep::flood

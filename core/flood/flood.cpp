@@ -26,7 +26,7 @@ void Flood::step(Instant now, const Event<Alphabet>& event, Out& out) {
                  [&](const TimerFired<Timer>& fired) { fire(now, fired.timer, fired.epoch, out); },
                  [&](const Requested<Request>& in) { serve(now, in.id, in.request, out); },
                  [&](const Persisted& in) { transfers_.persisted(now, in.upto, out); },
-                 [](const Sampled&) {},
+                 [&](const Sampled& in) { transfers_.set_disk_full(now, in.vitals.disk_full); },
              },
              event);
   follow_up(now, out);
@@ -37,6 +37,7 @@ void Flood::follow_up(Instant now, Out& out) {
   do {
     for (const auto& sought : searches_.sought()) transfers_.found(now, sought, out);
     transfers_.begin_queued(now, out);
+    transfers_.work(now, out);
     while (const auto title = transfers_.wants_search(now)) {
       if (!searches_.seek(now, *title, directory_, out)) transfers_.search_later(now, *title);
     }

@@ -20,6 +20,12 @@ using Message = std::variant<Login, Welcome, Full, Leave, Ping, Pong, Stranger, 
   return std::holds_alternative<Ping>(message) || std::holds_alternative<Pong>(message);
 }
 
+// Whether small messages may overtake it. The answer to ManifestWanted stays behind the chunks, and
+// thus shows that no earlier chunk is still on its way.
+[[nodiscard]] inline bool is_bulk(const Message& message) {
+  return std::holds_alternative<Chunk>(message) || std::holds_alternative<ManifestPart>(message);
+}
+
 }  // namespace lockstep::flood
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::flood::Message);

@@ -40,7 +40,7 @@ struct Share {
   }
   friend bool operator==(const Share&, const Share&) = default;
 };
-// Offer it no more. Answered when that is durable.
+// Offer it no more, or cancel the fetch of that name. Answered when that is durable.
 struct Unshare {
   std::string title;
   static constexpr std::string_view name = "unshare";
@@ -84,6 +84,7 @@ struct Done {
   friend bool operator==(Done, Done) = default;
 };
 struct Refused {
+  static constexpr std::string_view cancelled = "it was cancelled";  // the reason of such a fetch
   std::string why;
   bool busy = false;  // too much is asked at once; it may be asked again
   static constexpr std::string_view name = "refused";

@@ -1,4 +1,4 @@
-// Transfers: files that are on their way here, and their suppliers.
+// Transfers: choosing the file and the suppliers of a fetch, and getting the manifest.
 #include <algorithm>
 
 #include "core/flood/names.hpp"
@@ -8,26 +8,9 @@ namespace lockstep::flood {
 namespace {
 
 constexpr std::size_t most_banned = 256;
+constexpr std::size_t most_outdated = 3;  // versions of a file that one fetch gives up
 
 }  // namespace
-
-std::optional<std::string> Transfers::wants_search(Instant now) {
-  for (Fetching& fetching : fetching_) {
-    if (!fetching.search_at || *fetching.search_at > now || fetching.searching) continue;
-    fetching.search_at.reset();
-    if (fetching.finishing) continue;
-    fetching.searching = true;
-    return fetching.title;
-  }
-  return std::nullopt;
-}
-
-void Transfers::search_later(Instant now, const std::string& title) {
-  const std::size_t place = place_of(title);
-  if (place >= fetching_.size()) return;
-  fetching_[place].searching = false;
-  fetching_[place].search_at = now + config_.retry;
-}
 
 void Transfers::found(Instant now, const Searches::Sought& sought, Out& out) {
   const std::size_t place = place_of(sought.title);
@@ -35,18 +18,24 @@ void Transfers::found(Instant now, const Searches::Sought& sought, Out& out) {
   Fetching& fetching = fetching_[place];
   fetching.searching = !sought.over;
   if (fetching.finishing) return;
+  if (sought.over && is_outdated(fetching, candidates(fetching, sought.sources))) {
+    if (fetching.outdated.size() >= most_outdated)
+      return fail(place, "the file keeps changing at its source; fetch it when it is final", out);
+    begin_again(place, out);
+  }
   const std::vector<Source> sources = candidates(fetching, sought.sources);
   if (!fetching.verified && ends_by_name(place, sources, out)) return;
   take_suppliers(now, fetching, sources);
-  if (!sought.over && fetching.suppliers.empty()) return;
+  if (!sought.over && !fetching.has_source()) return;
   if (has_twin(fetching)) {  // it is copied when that one is whole
     fetching.file.reset();
+    fetching.parked = true;
     fetching.suppliers.clear();
     fetching.search_at = now + config_.retry;
     return;
   }
   if (fetching.suppliers.empty()) fetching.shunned.clear();  // they may have it by then
-  if (!fetching.suppliers.empty()) {
+  if (fetching.has_source() || fetching.writing > 0) {
     fetching.in_vain = 0;
   } else if (++fetching.in_vain >= config_.max_searches ||
              (!fetching.verified && fetching.in_vain >= config_.first_searches)) {
@@ -59,19 +48,56 @@ void Transfers::found(Instant now, const Searches::Sought& sought, Out& out) {
     fetching.manifest = *here;
     fetching.verify();
     fetching.kept = fetching.chunks();
-    return finish(fetching, out);
+    finish(fetching, out);
   }
-  work(now, fetching, out);
+}
+
+// Nobody has the missing chunks, and a former supplier offers another file under that name instead.
+// A restarted peer does not know its former suppliers, and first gives them time to return.
+bool Transfers::is_outdated(const Fetching& fetching, const std::vector<Source>& sources) const {
+  if (!fetching.verified || fetching.has_source()) return false;
+  const auto has_it = [&](NodeId node) {
+    return std::any_of(sources.begin(), sources.end(), [&](const Source& source) {
+      return source.owner == node && source.file.file == fetching.file;
+    });
+  };
+  bool is_replaced = false;
+  for (const Source& source : sources) {
+    if (source.file.file == fetching.file && !fetching.suppliers.contains(source.owner))
+      return false;
+    const auto& owners = fetching.owners;
+    const bool was_supplier = std::find(owners.begin(), owners.end(), source.owner) != owners.end();
+    const bool has_waited = owners.empty() && fetching.in_vain >= config_.first_searches * 2;
+    is_replaced = is_replaced || ((was_supplier || has_waited) && !has_it(source.owner));
+  }
+  return is_replaced;
+}
+
+// The fetch drops what it has, and chooses a file again.
+void Transfers::begin_again(std::size_t place, Out& out) {
+  Fetching& fetching = fetching_[place];
+  disregard_records_of(fetching);
+  write(Withdrawn{fetching.title}, std::nullopt, out);
+  Fetching again;
+  again.title = fetching.title;
+  again.request = fetching.request;
+  again.max_writing = fetching.max_writing;
+  again.parked = fetching.parked;
+  again.outdated = fetching.outdated;
+  again.outdated.push_back(*fetching.file);
+  fetching = std::move(again);
 }
 
 // Those that may be asked. While no file is chosen for good, the exact name goes before others.
 std::vector<Source> Transfers::candidates(const Fetching& fetching,
                                           std::vector<Source> sources) const {
   const auto& shunned = fetching.shunned;
+  const auto& outdated = fetching.outdated;
   std::erase_if(sources, [&](const Source& source) {
     return !refusal_of_name(source.file.title).empty() ||
            !answers_to(source.file.title, fetching.title) || source.owner == self_ ||
            banned(source.owner, source.file.file) ||
+           std::find(outdated.begin(), outdated.end(), source.file.file) != outdated.end() ||
            std::find(shunned.begin(), shunned.end(), source.owner) != shunned.end();
   });
   const auto differs = [&](const Source& source) { return source.file.title != fetching.title; };
@@ -123,80 +149,73 @@ void Transfers::take_suppliers(Instant now, Fetching& fetching,
       fetching.file = chosen;
       fetching.manifest = {};
       fetching.suppliers.clear();
+      fetching.owners.clear();
     }
   }
   for (const Source& source : sources) {
-    if (fetching.suppliers.size() >= config_.max_sources) return;
-    if (source.file.file != fetching.file) continue;
-    fetching.suppliers.insert(
-        source.owner,
-        Supplier{.has = {}, .asked = {}, .map_until = {}, .map_again = now, .missed = 0});
+    if (source.file.file != fetching.file || fetching.suppliers.contains(source.owner)) continue;
+    if (fetching.suppliers.size() >= config_.max_sources) {
+      const auto useless =
+          std::find_if(fetching.suppliers.begin(), fetching.suppliers.end(),
+                       [&](const auto& each) { return !fetching.may_gain_from(each.second); });
+      if (useless == fetching.suppliers.end()) return;
+      fetching.suppliers.erase(useless, useless + 1);
+    }
+    fetching.suppliers[source.owner].map_again = now;
+    paces_.insert(source.owner, Pace(config_));
+    if (std::count(fetching.owners.begin(), fetching.owners.end(), source.owner) == 0)
+      fetching.owners.push_back(source.owner);
   }
 }
 
-void Transfers::work(Instant now, Fetching& fetching, Out& out) {
-  if (fetching.finishing || !fetching.file) return;
-  if (!fetching.verified) return ask_for_manifest(now, fetching, out);
-  for (auto& [node, supplier] : fetching.suppliers)
-    ask_for_chunks(now, fetching, node, supplier, out);
-}
-
-void Transfers::ask_for_manifest(Instant now, Fetching& fetching, Out& out) {
+// One supplier at a time is asked for the manifest. Later, a supplier that has nothing to send is
+// asked what it has got since.
+void Transfers::ask_for_maps(Instant now, Fetching& fetching, Out& out) {
   for (auto& [node, supplier] : fetching.suppliers) {
     if (supplier.map_again > now || !fetching.may_ask_map(supplier)) continue;
-    fetching.manifest = {};
-    supplier.map_until = now + config_.chunk_timeout;
-    out.push_back(Send<Message>{.to = node, .message = ManifestWanted{*fetching.file, 0}});
-    return;
+    const Pace& pace = *paces_.find(node);
+    if (fetching.verified) {
+      supplier.map_until = now + pace.usual_timeout();
+      supplier.map_again = now + config_.retry;
+    } else {
+      fetching.manifest = {};
+      supplier.map_until = now + pace.timeout();
+    }
+    out.push_back(
+        Send<Message>{.to = node, .message = ManifestWanted{*fetching.file, fetching.chunks()}});
   }
-}
-
-// As many as the window takes; of who has nothing that is wanted, what it has got since.
-void Transfers::ask_for_chunks(Instant now, Fetching& fetching, NodeId node, Supplier& supplier,
-                               Out& out) {
-  while (supplier.asked.size() < config_.window && fetching.writing < fetching.max_writing) {
-    const auto number = fetching.next_chunk(supplier);
-    if (!number) break;
-    fetching.taken.set(*number);
-    supplier.asked.insert(*number, now + config_.chunk_timeout);
-    out.push_back(Send<Message>{.to = node, .message = ChunkWanted{*fetching.file, *number}});
-  }
-  if (supplier.map_again > now || !fetching.may_ask_map(supplier)) return;
-  supplier.map_until = now + config_.chunk_timeout;
-  supplier.map_again = now + config_.retry;
-  out.push_back(
-      Send<Message>{.to = node, .message = ManifestWanted{*fetching.file, fetching.chunks()}});
 }
 
 void Transfers::hear(Instant now, NodeId from, const ManifestPart& part, Out& out) {
   for (Fetching& fetching : fetching_) {
     if (fetching.file != part.file) continue;
     Supplier* supplier = fetching.suppliers.find(from);
-    if (supplier == nullptr || !supplier->map_until) return;  // nobody asked
-    supplier->missed = 0;
+    if (supplier == nullptr) return;
+    const Pace& pace = *paces_.find(from);
     if (!fetching.verified) {
+      // It may be the late answer to an earlier question.
+      if (!supplier->map_until || part.first != fetching.manifest.chunks.size()) return;
       if (!take_manifest(fetching, part, out))
         return drop(now, fetching, from, Flaw::false_manifest, out);
-      if (!fetching.verified) {  // there is more
-        supplier->map_until = now + config_.chunk_timeout;
-        const auto first = static_cast<std::uint32_t>(fetching.manifest.chunks.size());
-        out.push_back(Send<Message>{.to = from, .message = ManifestWanted{part.file, first}});
-        return;
-      }
+    }
+    if (!pace.is_silent() || !fetching.verified) supplier->missed = 0;
+    if (!fetching.verified) {  // there is more
+      supplier->map_until = now + pace.timeout();
+      const auto first = static_cast<std::uint32_t>(fetching.manifest.chunks.size());
+      out.push_back(Send<Message>{.to = from, .message = ManifestWanted{part.file, first}});
+      return;
     }
     supplier->map_until.reset();
     supplier->has = part.have.empty() ? Bits(fetching.chunks(), true)
                                       : Bits::from_bytes(fetching.chunks(), part.have);
-    return work(now, fetching, out);
+    return;
   }
 }
 
 // False when no manifest with the file's id can have this part.
 bool Transfers::take_manifest(Fetching& fetching, const ManifestPart& part, Out& out) {
   Manifest& manifest = fetching.manifest;
-  if (part.first != manifest.chunks.size() || part.size > largest_file ||
-      part.chunks.size() > most_hashes)
-    return false;
+  if (part.size > largest_file || part.chunks.size() > most_hashes) return false;
   if (part.first > 0 && (part.size != manifest.size || part.whole != manifest.whole)) return false;
   manifest.size = part.size;
   manifest.whole = part.whole;
@@ -209,59 +228,9 @@ bool Transfers::take_manifest(Fetching& fetching, const ManifestPart& part, Out&
   return true;
 }
 
-void Transfers::hear(Instant now, NodeId from, const Chunk& chunk, Out& out) {
-  Fetching* fetching = find(chunk.file);
-  Supplier* supplier = fetching == nullptr ? nullptr : fetching->suppliers.find(from);
-  if (supplier == nullptr || !supplier->asked.contains(chunk.number)) return;  // nobody asked
-  const std::uint32_t size = size_of_chunk(fetching->manifest.size, chunk.number);
-  if (chunk.content.size() != size ||
-      chunk.content.hash() != fetching->manifest.chunks[chunk.number])
-    return drop(now, *fetching, from, Flaw::false_chunk, out);
-  supplier->asked.erase(chunk.number);
-  supplier->missed = 0;
-  ++fetching->writing;
-  write(Kept{chunk.file, chunk.number, chunk.content}, std::nullopt, out);
-  work(now, *fetching, out);
-}
-
-void Transfers::hear(Instant now, NodeId from, const NotHere& not_here, Out& out) {
-  for (Fetching& fetching : fetching_) {
-    Supplier* supplier = fetching.file == not_here.file ? fetching.suppliers.find(from) : nullptr;
-    if (supplier == nullptr) continue;
-    if (supplier->asked.erase(not_here.number)) {
-      fetching.taken.reset(not_here.number);
-      if (supplier->has) supplier->has->reset(not_here.number);
-      supplier->map_again = now + config_.retry;
-      return work(now, fetching, out);
-    }
-    if (supplier->map_until) return drop(now, fetching, from, Flaw::has_nothing, out);
-  }
-}
-
-void Transfers::look_for_late(Instant now, Fetching& fetching, Out& out) {
-  std::vector<NodeId> slow;
-  for (auto& [node, supplier] : fetching.suppliers) {
-    std::vector<std::uint32_t> late;
-    for (const auto& [number, until] : supplier.asked) {
-      if (until <= now) late.push_back(number);
-    }
-    for (const auto number : late) {
-      supplier.asked.erase(number);
-      fetching.taken.reset(number);
-    }
-    const bool map_late = supplier.map_until && *supplier.map_until <= now;
-    if (map_late) {
-      supplier.map_until.reset();
-      supplier.map_again = now + config_.retry;
-    }
-    if (late.empty() && !map_late) continue;
-    if (++supplier.missed >= config_.patience) slow.push_back(node);
-  }
-  for (const NodeId node : slow) drop(now, fetching, node, Flaw::slow, out);
-}
-
 void Transfers::drop(Instant now, Fetching& fetching, NodeId node, Flaw flaw, Out& out) {
-  if (fetching.verified) fetching.release(*fetching.suppliers.find(node));
+  if (Supplier* const supplier = fetching.suppliers.find(node)) fetching.release(*supplier);
+  if (flaw != Flaw::slow) paces_.find(node)->forget(*fetching.file);
   fetching.suppliers.erase(node);
   if (flaw == Flaw::false_manifest || flaw == Flaw::false_chunk) {
     if (banned_.size() >= most_banned) banned_.erase(banned_.begin());
@@ -272,35 +241,6 @@ void Transfers::drop(Instant now, Fetching& fetching, NodeId node, Flaw flaw, Ou
   }
   out.push_back(Notify<Notice>{SourceDropped{.file = *fetching.file, .peer = node, .flaw = flaw}});
   if (!fetching.searching && !fetching.search_at) fetching.search_at = now + config_.retry;
-  work(now, fetching, out);
-}
-
-void Transfers::fire(Instant now, TimerEpoch epoch, Out& out) {
-  if (epoch != epoch_ || !alarm_) return;  // late
-  alarm_.reset();
-  for (Fetching& fetching : fetching_) {
-    look_for_late(now, fetching, out);
-    work(now, fetching, out);
-  }
-}
-
-void Transfers::arm(Out& out) {
-  std::optional<Instant> first;
-  const auto at = [&](const std::optional<Instant>& due) {
-    if (due && (!first || *due < *first)) first = due;
-  };
-  for (const Fetching& fetching : fetching_) {
-    if (fetching.finishing) continue;
-    if (!fetching.searching) at(fetching.search_at);
-    at(fetching.due());
-  }
-  if (first == alarm_) return;
-  alarm_ = first;
-  if (first) {
-    out.push_back(SetTimer<Timer>{.timer = Timer::transfer, .epoch = ++epoch_, .at = *first});
-  } else {
-    out.push_back(CancelTimer<Timer>{Timer::transfer});
-  }
 }
 
 }  // namespace lockstep::flood

@@ -20,6 +20,7 @@ void Transfers::restore(const std::vector<Record>& records) {
                      fetching.max_writing = config_.max_writing;
                      fetching.file = id_of(begun.manifest);
                      fetching.manifest = begun.manifest;
+                     fetching.parked = true;
                      fetching.verify();
                    },
                    [&](const Kept& kept) {
@@ -29,7 +30,7 @@ void Transfers::restore(const std::vector<Record>& records) {
                      fetching->taken.set(kept.number);
                      ++fetching->kept;
                    },
-                   [&](const Offered& offered) { offer(offered); },
+                   [&](const Offered& offered) { offer(offered, id_of(offered.manifest)); },
                    [&](const Withdrawn& withdrawn) { withdraw(withdrawn.title); },
                    [](Checkpoint) {},
                },
@@ -60,7 +61,6 @@ void Transfers::persisted(Instant now, RecordSeq upto, Out& out) {
       std::make_move_iterator(writing_.begin() + static_cast<std::ptrdiff_t>(down)));
   writing_.erase(writing_.begin(), writing_.begin() + static_cast<std::ptrdiff_t>(down));
   for (const Writing& writing : settle) settled(now, writing, out);
-  for (Fetching& fetching : fetching_) work(now, fetching, out);
   continue_checkpoint(upto, out);
 }
 
@@ -77,15 +77,18 @@ void Transfers::settled(Instant, const Writing& writing, Out& out) {
                  [&](const Kept& done) { kept(done, out); },
                  [&](const Offered& offered) {
                    const std::size_t place = place_of(offered.title);
-                   const FileId file = id_of(offered.manifest);
                    if (place >= fetching_.size() || !fetching_[place].finishing) {
-                     offer(offered);
+                     const FileId shared = id_of(offered.manifest);
+                     offer(offered, shared);
+                     answer_queued(offered.title, Fetched{shared}, out);
                      return answer(Done{});
                    }
+                   const FileId file = *fetching_[place].file;
                    const auto request = fetching_[place].request;  // it may have come late
                    forget(place);
-                   offer(offered);
+                   offer(offered, file);
                    out.push_back(Notify<Notice>{FileFinished{file}});
+                   answer_queued(offered.title, Fetched{file}, out);
                    if (request)
                      out.push_back(Answer<Reply>{.id = *request, .reply = Fetched{file}});
                  },
@@ -115,9 +118,8 @@ void Transfers::finish(Fetching& fetching, Out& out) {
 }
 
 // What had the name before is offered no more.
-void Transfers::offer(const Offered& offered) {
+void Transfers::offer(const Offered& offered, const FileId& file) {
   withdraw(offered.title);
-  const FileId file = id_of(offered.manifest);
   index_.put({offered.title, file, offered.manifest.size});
   offered_[file] = offered.manifest;
 }
@@ -135,12 +137,24 @@ void Transfers::withdraw(const std::string& title) {
 }
 
 void Transfers::forget(std::size_t place) {
-  if (checkpoint_) std::erase(checkpoint_->fetches, fetching_[place].title);
+  disregard_records_of(fetching_[place]);
   fetching_.erase(fetching_.begin() + static_cast<std::ptrdiff_t>(place));
 }
 
+// The records that are not durable yet must not count for a later fetch of the same file.
+void Transfers::disregard_records_of(const Fetching& fetching) {
+  if (checkpoint_) std::erase(checkpoint_->fetches, fetching.title);
+  if (!fetching.verified) return;
+  std::erase_if(writing_, [&](const Writing& writing) {
+    const auto* begun = std::get_if<Begun>(&writing.record);
+    const auto* chunk = std::get_if<Kept>(&writing.record);
+    return (begun != nullptr && begun->title == fetching.title) ||
+           (chunk != nullptr && chunk->file == fetching.file);
+  });
+}
+
 void Transfers::fail(std::size_t place, std::string why, Out& out) {
-  const Fetching fetching = std::move(fetching_[place]);
+  const Fetching fetching = fetching_[place];
   forget(place);
   if (fetching.verified) write(Withdrawn{fetching.title}, std::nullopt, out);
   if (fetching.request)
@@ -160,13 +174,36 @@ void Transfers::share(RequestId request, const Share& share, Out& out) {
 }
 
 void Transfers::unshare(RequestId request, const Unshare& unshare, Out& out) {
-  if (index_.find(unshare.title) == nullptr) {
-    out.push_back(
-        Answer<Reply>{.id = request, .reply = Refused{"no file of that name is offered"}});
-    return;
-  }
+  if (index_.find(unshare.title) == nullptr) return cancel(request, unshare.title, out);
   withdraw(unshare.title);
   write(Withdrawn{unshare.title}, request, out);
+}
+
+void Transfers::cancel(RequestId request, const std::string& title, Out& out) {
+  const auto answer = [&](RequestId id, Reply reply) {
+    out.push_back(Answer<Reply>{.id = id, .reply = std::move(reply)});
+  };
+  const std::size_t place = place_of(title);
+  const bool is_begun = place < fetching_.size();
+  if (is_begun && fetching_[place].finishing)
+    return answer(request, Refused{"the file has arrived and is being saved"});
+  const Refused cancelled{std::string(Refused::cancelled)};
+  if (answer_queued(title, cancelled, out) == 0 && !is_begun)
+    return answer(request, Refused{"no file of that name is offered"});
+  if (is_begun) {
+    if (const auto asked = fetching_[place].request) answer(*asked, cancelled);
+    forget(place);
+  }
+  if (is_written(title)) return answer(request, Done{});  // the record would undo that Share
+  write(Withdrawn{title}, request, out);
+}
+
+// Returns how many requests for that name were in the queue.
+std::size_t Transfers::answer_queued(const std::string& title, const Reply& reply, Out& out) {
+  for (const auto& [request, wanted] : queued_) {
+    if (wanted.title == title) out.push_back(Answer<Reply>{.id = request, .reply = reply});
+  }
+  return std::erase_if(queued_, [&](const auto& each) { return each.second.title == title; });
 }
 
 void Transfers::fetch(Instant now, RequestId request, const Fetch& fetch, Out& out) {
@@ -182,7 +219,7 @@ void Transfers::fetch(Instant now, RequestId request, const Fetch& fetch, Out& o
     return;
   }
   if (is_written(fetch.title)) return answer(Refused{"a file of that name is being shared"});
-  if (fetching_.size() >= config_.max_fetches) {
+  if (!has_free_slot()) {
     if (queued_.size() >= config_.max_queued)
       return answer(Refused{"as many files are on their way and waiting as this peer takes", true});
     queued_.emplace_back(request, fetch);
@@ -193,14 +230,6 @@ void Transfers::fetch(Instant now, RequestId request, const Fetch& fetch, Out& o
   fetching.max_writing = config_.max_writing;
   fetching.request = request;
   fetching.search_at = now;
-}
-
-void Transfers::begin_queued(Instant now, Out& out) {
-  while (!queued_.empty() && fetching_.size() < config_.max_fetches) {
-    const auto [request, wanted] = std::move(queued_.front());
-    queued_.erase(queued_.begin());
-    fetch(now, request, wanted, out);
-  }
 }
 
 // Of what is not down yet.

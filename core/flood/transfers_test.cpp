@@ -229,17 +229,26 @@ TEST_CASE("a manifest that does not hash to the file is known for it") {
   const Out out = step(peer, t2, from(5, lie));
   CHECK(written(out).empty());
   CHECK(noticed<SourceDropped>(out).at(0).flaw == Flaw::false_manifest);
-  for (auto change :
-       {+[](ManifestPart& p) { p.size = largest_file + 1; }, +[](ManifestPart& p) { p.first = 1; },
-        +[](ManifestPart& p) { p.chunks.clear(); },
-        +[](ManifestPart& p) { p.chunks.resize(most_hashes + 1); },
-        +[](ManifestPart& p) { p.whole = Hash{}; }}) {
+  for (auto change : {+[](ManifestPart& p) { p.size = largest_file + 1; },
+                      +[](ManifestPart& p) { p.chunks.clear(); },
+                      +[](ManifestPart& p) { p.chunks.resize(most_hashes + 1); },
+                      +[](ManifestPart& p) { p.whole = Hash{}; }}) {
     Flood other = linked(3, {1, 2});
     (void)begin(other, {5});
     lie = part();
     change(lie);
     CHECK(noticed<SourceDropped>(step(other, t2, from(5, lie))).size() == 1);
   }
+}
+
+TEST_CASE("the late answer to an earlier question is no false manifest") {
+  Flood peer = linked(3, {1, 2});
+  (void)begin(peer, {5});
+  ManifestPart late = part();
+  late.first = 5;
+  late.chunks.clear();
+  CHECK(step(peer, t2, from(5, late)).empty());
+  CHECK(written(step(peer, t2, from(5, part()))).size() == 1);
 }
 
 TEST_CASE("the rarest chunk is asked for first") {
