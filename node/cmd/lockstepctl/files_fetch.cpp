@@ -1,4 +1,4 @@
-// `lockstepctl files fetch`: a member takes a file, and how far it is.
+// `lockstepctl files fetch` and `cancel`: a member takes a file, and how far it is.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -53,8 +53,8 @@ class FetchWatcher {
         if (auto end = look()) return *end;
         heard = net::now();
       } catch (const Stop& stop) {
-        // A member that starts again goes on with it.
-        if (stop.code != exit_no_server) throw;
+        // A member that starts again goes on with it, after it has checked the partial file.
+        if (stop.code != exit_no_server && stop.code != exit_failed) throw;
         if (net::now() - heard > common_.timeout)
           throw Stop(exit_unknown,
                      std::string(stop.what()) + "; the fetch resumes when the member is back");
@@ -115,6 +115,19 @@ int files_fetch(const Common& common, const FilesWords& words) {
   fmt::print(stderr, "lockstepctl: {}: {}\n", outcome,
              node::one_line(end.value("reason", std::string())));
   return outcome == "unknown" ? exit_unknown : exit_failed;
+}
+
+int files_cancel(const Common& common, const FilesWords& words) {
+  const Place place = files_place(common, words);
+  const FilesJson answer =
+      ask_files(place, "DELETE", "/v1/files/" + percent_encoded(words.text) + "/fetch",
+                std::max(common.timeout, seconds(15)));  // the member waits for its disk
+  if (common.json) {
+    fmt::print("{}\n", answer.dump());
+  } else {
+    fmt::print("cancelled the fetch of {} at {}\n", node::one_line(words.text), place.text());
+  }
+  return exit_ok;
 }
 
 }  // namespace lockstep::ctl

@@ -31,6 +31,10 @@ void declare_fetch(Word& word, FilesWords& words) {
   word.argument("NAME", words.text, "Name of the file to fetch");
 }
 
+void declare_cancel(Word& word, FilesWords& words) {
+  word.argument("NAME", words.text, "Name of the file, as it was given to fetch");
+}
+
 }  // namespace
 
 Word files_word(const Common& common) {
@@ -47,7 +51,9 @@ Word files_word(const Common& common) {
       at_member("search", "Find the members that have a file", common, files_search,
                 declare_search),
       at_member("fetch", "Download a file to the member and wait until it is complete", common,
-                files_fetch, declare_fetch)};
+                files_fetch, declare_fetch),
+      at_member("cancel", "Stop a fetch and delete its partial file", common, files_cancel,
+                declare_cancel)};
   return files;
 }
 

@@ -1,6 +1,8 @@
 #include "node/services/files/api.hpp"
 
+#include <chrono>
 #include <memory>
+#include <utility>
 
 #include "core/base/overloaded.hpp"
 #include "core/flood/names.hpp"
@@ -14,7 +16,7 @@ namespace {
 
 using answers::failed, answers::refused, answers::unknown;
 
-constexpr Duration longest_fetch = seconds(365LL * 24 * 3600);
+constexpr std::size_t most_looks = 1024;  // that wait for the reader
 
 std::optional<net::HttpResponse> refusal_of(const std::string& name) {
   if (!is_utf8(name)) return refused(400, "a file name must be valid UTF-8");
@@ -23,30 +25,66 @@ std::optional<net::HttpResponse> refusal_of(const std::string& name) {
 }
 
 net::HttpResponse no_room(const FilesDriver& host) {
-  return host.is_full() ? answers::disk_full() : failed("busy");
+  return host.is_out_of_room() ? answers::disk_full() : failed("busy");
 }
 
 net::HttpResponse logged_out() {
   return refused(409, "this member is logged out; run lockstepctl files login");
 }
 
+net::HttpResponse no_folder(const FilesDriver& host) {
+  return failed("the shared directory " + host.file_store().folder() +
+                " cannot be opened; create or mount it");
+}
+
+// Calls `late` after that time, unless the returned function was called before. That function
+// returns whether it was in time.
+std::function<bool()> deadline_for(net::asio::io_context& io, Duration time,
+                                   std::function<void()> late) {
+  const auto timer = std::make_shared<net::asio::steady_timer>(io);
+  const auto is_over = std::make_shared<bool>(false);
+  timer->expires_after(std::chrono::nanoseconds(time.ns()));
+  timer->async_wait([is_over, then = std::move(late)](const net::ErrorCode& error) {
+    if (!error && !std::exchange(*is_over, true)) then();
+  });
+  return [timer, is_over] { return !std::exchange(*is_over, true); };
+}
+
 }  // namespace
 
 FilesApi::FilesApi(net::asio::io_context& io, const Config& config,
                    const std::vector<Member>& members, FilesDriver& host, net::Log& log)
-    : config_(config), members_(members), host_(host), log_(log), indexer_(io, host, log) {
-  host_.on_change([this](const std::string& name) { indexer_.again(name); });
+    : io_(io), config_(config), members_(members), host_(host), log_(log), indexer_(io, host, log) {
+  host_.on_change([this](const std::string& name) { indexer_.again(name); },
+                  [this] { offer_folder(); });
 }
 
 void FilesApi::start() {
   std::vector<std::string> names;
   for (const flood::Fetching& each : host_.machine().transfers().fetching())
     names.push_back(each.title);
-  for (const std::string& name : names) {
-    if (host_.has_room()) begin_fetch(name, [](const flood::Reply&) {});
-  }
+  for (const std::string& name : names) begin_fetch(name, [](const flood::Reply&) {});
   started_ = true;
   offer_folder();
+}
+
+std::optional<net::HttpResponse> FilesApi::not_started() const {
+  return host_.is_started() ? std::nullopt : std::optional(failed(host_.problem()));
+}
+
+// Does the job on the reader's thread. If the disk hangs, the request fails and `then` is not
+// called.
+void FilesApi::look(const Respond& answer, std::function<void()> job,
+                    const std::function<void()>& then) {
+  const auto stalled = [this, answer] {
+    answer(failed("the disk does not respond; check the disk of " + host_.file_store().folder()));
+  };
+  if (host_.reader().delay() > FilesDriver::stalled_after) return stalled();
+  if (host_.reader().waiting() >= most_looks) return answer(failed("busy"));
+  host_.reader().give(std::move(job),
+                      [then, in_time = deadline_for(io_, FilesDriver::stalled_after, stalled)] {
+                        if (in_time()) then();
+                      });
 }
 
 void FilesApi::allow_subfolders() {
@@ -56,6 +94,7 @@ void FilesApi::allow_subfolders() {
 }
 
 void FilesApi::offer_folder() {
+  if (indexer_.is_crowded()) return;  // the next run looks at everything
   indexer_.run(true, [this](const Indexer::Outcome& outcome) {
     log_.info("indexed the shared directory", {{"folder", host_.file_store().folder()},
                                                {"files", host_.machine().index().size()},
@@ -64,6 +103,7 @@ void FilesApi::offer_folder() {
 }
 
 void FilesApi::log_in(const net::HttpRequest& request, const Respond& answer) {
+  if (auto no = not_started()) return answer(std::move(*no));
   NodeId peer = nobody;
   if (const auto* text = request.parameter("peer")) {
     const auto number = parse_unsigned(*text);
@@ -79,13 +119,17 @@ void FilesApi::log_in(const net::HttpRequest& request, const Respond& answer) {
 }
 
 void FilesApi::log_out(const Respond& answer) {
+  if (auto no = not_started()) return answer(std::move(*no));
   host_.order(flood::LogOut{});
   answer({200, "application/json", directory_json(), {}});
 }
 
 void FilesApi::index(const Respond& answer) {
+  if (auto no = not_started()) return answer(std::move(*no));
   if (indexer_.is_crowded()) return answer(failed("busy"));
+  if (host_.reader().delay() > FilesDriver::stalled_after) return answer(failed(host_.problem()));
   indexer_.run(false, [this, answer](const Indexer::Outcome& outcome) {
+    if (!outcome.has_folder) return answer(no_folder(host_));
     if (outcome.full) return answer(no_room(host_));
     Json skipped = Json::array();
     for (const auto& [name, why] : outcome.skipped)
@@ -119,6 +163,7 @@ net::HttpResponse FilesApi::heard_since(const std::string& query) const {
 }
 
 void FilesApi::search(const net::HttpRequest& request, const Respond& answer) {
+  if (auto no = not_started()) return answer(std::move(*no));
   if (const auto* query = request.parameter("query")) return answer(heard_since(*query));
   if (is_logged_out()) return answer(logged_out());
   const auto* name = request.parameter("name");
@@ -154,21 +199,47 @@ void FilesApi::search(const net::HttpRequest& request, const Respond& answer) {
 }
 
 void FilesApi::fetch(const std::string& name, const Respond& answer) {
+  if (auto no = not_started()) return answer(std::move(*no));
   if (auto no = refusal_of(name)) return answer(std::move(*no));
-  if (!host_.has_room()) return answer(no_room(host_));
-  const auto begun = answers::json(202, {{"outcome", "begun"}, {"name", name}});
-  if (under_way_.contains(name)) return answer(begun);
-  if (host_.machine().index().find(name) == nullptr) {
+  if (under_way_.contains(name)) return fetch_now(name, answer);
+  struct Place {
+    bool has_folder = false;
+    std::optional<FileStamp> stamp;
+    std::string in_the_way;
+  };
+  const auto place = std::make_shared<Place>();
+  const FileStore& store = host_.file_store();
+  const auto inspect = [&store, name, place] {
+    *place = {store.root() != nullptr, store.stamp_at(name), store.in_the_way_of(name)};
+  };
+  const std::uint64_t finished = host_.counts().finished;
+  look(answer, inspect, [this, name, place, finished, answer] {
+    if (!place->has_folder) return answer(no_folder(host_));
+    const flood::Listing* const listing = host_.machine().index().find(name);
+    // An offered file that was deleted is fetched again.
+    if (listing != nullptr && !place->stamp && finished == host_.counts().finished)
+      host_.order(flood::Unshare{name});
+    if (host_.machine().index().find(name) != nullptr || under_way_.contains(name))
+      return fetch_now(name, answer);
     if (is_logged_out()) return answer(logged_out());
     if (flood::is_in_subfolder(name) && !host_.has_subfolders())
       return answer(refused(409, FilesDriver::no_subfolders));
-    if (host_.file_store().open(name))
+    if (place->stamp)
       return answer(refused(409,
                             "the file is already in the shared directory but is not indexed; run "
                             "lockstepctl files index"));
-    if (const std::string other = host_.file_store().in_the_way_of(name); !other.empty())
-      return answer(refused(409, other + " in the shared directory is in the way; move it"));
-  }
+    if (!place->in_the_way.empty())
+      return answer(
+          refused(409, place->in_the_way + " in the shared directory is in the way; move it"));
+    fetch_now(name, answer);
+  });
+}
+
+void FilesApi::fetch_now(const std::string& name, const Respond& answer) {
+  const auto begun = answers::json(202, {{"outcome", "begun"}, {"name", name}});
+  if (under_way_.contains(name)) return answer(begun);
+  const bool is_here = host_.machine().index().find(name) != nullptr;
+  if (!host_.has_room() || (host_.is_out_of_room() && !is_here)) return answer(no_room(host_));
   bool answered = false;
   begin_fetch(name, [&](const flood::Reply& reply) {
     answered = true;
@@ -185,53 +256,75 @@ void FilesApi::fetch(const std::string& name, const Respond& answer) {
 void FilesApi::begin_fetch(const std::string& name,
                            const std::function<void(const flood::Reply&)>& at_once) {
   const auto calling = std::make_shared<bool>(true);
-  host_.ask(flood::Fetch{name}, longest_fetch,
-            [this, name, calling, &at_once](std::optional<flood::Reply>&& reply) {
-              *calling ? at_once(reply.value()) : ended(name, reply);
-            });
+  host_.ask(flood::Fetch{name}, [this, name, calling, &at_once](flood::Reply&& reply) {
+    *calling ? at_once(reply) : ended(name, reply);
+  });
   *calling = false;
   for (const flood::Fetching& each : host_.machine().transfers().fetching()) {
     if (each.title == name) under_way_.try_emplace(name, UnderWay{net::now(), each.kept});
   }
 }
 
-void FilesApi::ended(const std::string& name, const std::optional<flood::Reply>& reply) {
+// Answered when the partial file is gone and the log says so. A full disk does not prevent it.
+void FilesApi::cancel(const std::string& name, const Respond& answer) {
+  if (auto no = not_started()) return answer(std::move(*no));
+  if (auto no = refusal_of(name)) return answer(std::move(*no));
+  if (!under_way_.contains(name))
+    return answer(refused(404, "no fetch of that name is in progress; see GET /v1/fetches"));
+  const auto in_time = deadline_for(io_, FilesDriver::stalled_after * 2, [answer] {
+    answer(unknown("the fetch has stopped, but the disk has not confirmed that; check the disk"));
+  });
+  host_.ask(flood::Unshare{name}, [name, answer, in_time](flood::Reply&& reply) {
+    if (!in_time()) return;
+    if (const auto* no = std::get_if<flood::Refused>(&reply)) return answer(refused(409, no->why));
+    answer(answers::json(200, {{"outcome", "done"}, {"name", name}}));
+  });
+}
+
+void FilesApi::ended(const std::string& name, const flood::Reply& reply) {
   const auto begun = under_way_.extract(name);
-  Ended end{name, "done", "", 0, 0, host_.take_senders(name)};
+  FilesDriver::Outcome outcome = host_.take_outcome(name);
+  Ended end{name, "done", std::move(outcome.failure), 0, 0, std::move(outcome.senders)};
   if (!begun.empty()) end.seconds = (net::now() - begun.mapped().begun).seconds();
-  const auto here = host_.machine().index().find(flood::By::name, name, 1);
-  if (const auto* no = reply ? std::get_if<flood::Refused>(&*reply) : nullptr) {
-    end.reason = no->why;
-  } else if (here.empty() || !host_.file_store().open(here.front().title)) {
-    end.reason =
-        "the file cannot be saved under that name; its directory must belong to this user and be "
-        "on the same file system as the shared directory";
-  } else {
-    end.size = here.front().size;
-  }
-  if (!end.reason.empty()) {
+  const auto* no = std::get_if<flood::Refused>(&reply);
+  if (no != nullptr && end.reason.empty()) end.reason = no->why;
+  if (end.reason == flood::Refused::cancelled) {
+    end.outcome = "cancelled";
+    log_.info("download cancelled", {{"name", name}});
+  } else if (!end.reason.empty()) {
     end.outcome = "failed";
     ++failed_fetches_;
     log_.info("download failed", {{"name", name}, {"reason", end.reason}});
+  } else if (const auto here = host_.machine().index().find(flood::By::name, name, 1);
+             !here.empty()) {
+    end.size = here.front().size;
   }
   if (ended_.size() >= most_ended) ended_.pop_front();
   ended_.push_back(std::move(end));
 }
 
-net::HttpResponse FilesApi::content(const std::string& name) const {
-  if (auto no = refusal_of(name)) return std::move(*no);
+void FilesApi::content(const std::string& name, const Respond& answer) {
+  if (auto no = not_started()) return answer(std::move(*no));
+  if (auto no = refusal_of(name)) return answer(std::move(*no));
   const auto meant = host_.machine().index().find(flood::By::name, name, 2);
-  if (meant.empty()) return refused(404, "no file of that name is offered here");
-  const flood::Listing* const listing = &meant.front();
-  if (listing->title != name && meant.size() > 1)
-    return refused(409,
-                   "that may be " + listing->title + " or " + meant.back().title + "; say which");
-  OpenFile file = host_.file_store().open(listing->title);
-  if (!host_.is_as_hashed(*listing, file)) return failed("changed");  // and is indexed again
-  net::HttpResponse response{200, "application/octet-stream", "", {}};
-  response.headers.emplace_back("ETag", "\"" + listing->file.hash.hex() + "\"");
-  response.rest = std::make_shared<FileBody>(std::move(file), listing->size);
-  return response;
+  if (meant.empty()) return answer(refused(404, "no file of that name is offered here"));
+  const flood::Listing& listing = meant.front();
+  if (listing.title != name && meant.size() > 1)
+    return answer(
+        refused(409, "that may be " + listing.title + " or " + meant.back().title + "; say which"));
+  const auto found = std::make_shared<std::pair<OpenFile, std::optional<FileStamp>>>();
+  const auto open = [&store = host_.file_store(), title = listing.title, found] {
+    found->first = store.open(title);
+    if (found->first) found->second = FileStore::stamp_of(*found->first);
+  };
+  look(answer, open, [this, listing, found, answer] {
+    const auto& [file, stamp] = *found;
+    if (!host_.is_as_hashed(listing, stamp)) return answer(failed("changed"));  // indexed again
+    net::HttpResponse response{200, "application/octet-stream", "", {}};
+    response.headers.emplace_back("ETag", "\"" + listing.file.hash.hex() + "\"");
+    response.rest = std::make_shared<FileBody>(file, stamp.value(), host_.reader());
+    answer(std::move(response));
+  });
 }
 
 }  // namespace lockstep::node

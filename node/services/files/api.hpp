@@ -37,10 +37,11 @@ class FilesApi {
   void index(const Respond& answer);
   void search(const net::HttpRequest& request, const Respond& answer);
   void fetch(const std::string& name, const Respond& answer);
-  [[nodiscard]] net::HttpResponse content(const std::string& name) const;
+  void cancel(const std::string& name, const Respond& answer);
+  void content(const std::string& name, const Respond& answer);
   [[nodiscard]] std::string directory_json() const;
-  [[nodiscard]] std::string files_json(const net::HttpRequest& request) const;
-  [[nodiscard]] std::string fetches_json() const;
+  [[nodiscard]] net::HttpResponse files(const net::HttpRequest& request) const;
+  [[nodiscard]] net::HttpResponse fetches() const;
 
   [[nodiscard]] std::string status_json() const;
   void add_metrics(Exposition& out) const;
@@ -62,11 +63,15 @@ class FilesApi {
     bool listening = false;
   };
 
+  // The answer to every request while the machine does not run yet; nothing afterwards.
+  [[nodiscard]] std::optional<net::HttpResponse> not_started() const;
   void offer_folder();
+  void look(const Respond& answer, std::function<void()> job, const std::function<void()>& then);
+  void fetch_now(const std::string& name, const Respond& answer);
   [[nodiscard]] net::HttpResponse heard_since(const std::string& query) const;
   void begin_fetch(const std::string& name,
                    const std::function<void(const flood::Reply&)>& at_once);
-  void ended(const std::string& name, const std::optional<flood::Reply>& reply);
+  void ended(const std::string& name, const flood::Reply& reply);
 
   // status.cpp
   [[nodiscard]] Json own_json() const;  // whom this member knows, and what it counts
@@ -76,6 +81,7 @@ class FilesApi {
 
   static constexpr std::size_t most_ended = 64, most_heard = 256;
 
+  net::asio::io_context& io_;
   const Config& config_;
   const std::vector<Member>& members_;
   FilesDriver& host_;

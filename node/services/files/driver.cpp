@@ -1,7 +1,9 @@
+// FilesDriver: the start, the state of the disk, and the downloads.
 #include "node/services/files/driver.hpp"
 
 #include <algorithm>
 #include <chrono>
+#include <future>
 #include <utility>
 
 #include "core/base/overloaded.hpp"
@@ -17,9 +19,9 @@ using flood::FileId, flood::Record;
 // A wave costs two syncs, one of them while nothing else is done, so small ones wait for more.
 constexpr std::size_t large_wave = 128;  // chunks
 constexpr auto longest_wait = std::chrono::milliseconds(20);
-// A burst takes in a whole window of chunks. If it asked for the next ones only at its end, one of
-// the two peers would always wait for the other.
-constexpr std::uint64_t asked_at_a_time = 4;
+constexpr auto between_inspections = std::chrono::milliseconds(500);
+// The node's start waits so long for the check of partial files, and then goes on without it.
+constexpr auto quick_recovery = std::chrono::seconds(1);
 
 flood::Flood machine_of(const Config& config) {
   std::vector<NodeId> others;
@@ -42,17 +44,6 @@ std::string own_folder(const Config& config) try {
                            ": the data directory must belong to this user and have free space");
 }
 
-std::uint64_t place_of(std::uint32_t number) { return std::uint64_t{number} * flood::chunk_size; }
-
-bool copy(const Descriptor& from, const Descriptor& to, std::uint64_t size) {
-  std::string piece(flood::chunk_size, '\0');
-  for (std::uint64_t at = 0; at < size; at += piece.size()) {
-    piece.resize(std::min<std::uint64_t>(size - at, flood::chunk_size));
-    if (!read_at(from, at, piece.data(), piece.size()) || !write_at(to, at, piece)) return false;
-  }
-  return true;
-}
-
 }  // namespace
 
 FilesDriver::FilesDriver(net::asio::io_context& io, const Config& config, net::MachineLog& store,
@@ -60,222 +51,287 @@ FilesDriver::FilesDriver(net::asio::io_context& io, const Config& config, net::M
     : ServiceDriver(io, machine_of(config), store, Duration(), std::move(carry)),
       log_(log),
       checkpoint_every_(config.checkpoint_bytes),
+      pause_after_(config.files.machine.transfer.chunk_timeout / 2),
       hurry_(std::move(hurry)),
       file_store_(folder_of(config), config.data),
+      folder_(file_store_.identity()),
       hashed_(own_folder(config) + "/hashed"),
-      recovered_(recover_files(store, file_store_)),
-      on_their_way_(recovered_.on_their_way),
+      recovered_{read_files_log(store), {}},
       wave_timer_(io),
-      worker_(io) {
+      inspection_timer_(io),
+      writer_(io, [this] { take_written(); }),
+      reader_(io),
+      worker_(io) {}
+
+void FilesDriver::start(const std::function<void()>& then) {
+  if (!has_downloads(recovered_.records)) return run(then);
+  const auto checked = std::make_shared<std::promise<void>>();
+  const std::future<void> is_checked = checked->get_future();
+  worker_.give(
+      [this, checked] {
+        recovered_ = recover_files(std::move(recovered_.records), file_store_, keep_going());
+        checked->set_value();
+      },
+      [this, then] { run(then); });
+  if (is_checked.wait_for(quick_recovery) == std::future_status::ready) return run(then);
+  log_.info("file sharing starts after the unfinished downloads are checked");
+}
+
+void FilesDriver::run(const std::function<void()>& then) {
+  if (std::exchange(is_started_, true)) return;
+  downloads_ = std::move(recovered_.downloads);
   if (recovered_.lost > 0)
     log_.warning("chunks on disk do not match the log; downloading them again",
                  {{"chunks", recovered_.lost}});
+  if (!downloads_.empty())
+    log_.info("resuming downloads", {{"files", downloads_.size()}, {"chunks", recovered_.kept}});
+  begin(std::move(recovered_.records));
+  if (roster_) follow(*std::exchange(roster_, std::nullopt));
+  inspect_later();
+  then();
 }
 
-void FilesDriver::start() {
-  if (!on_their_way_.empty())
-    log_.info("resuming downloads", {{"files", on_their_way_.size()}, {"chunks", recovered_.kept}});
-  begin(std::move(recovered_.records));
+KeepGoing FilesDriver::keep_going() {
+  return [this] { return !worker_.ended(); };
 }
 
 void FilesDriver::end_of_burst(Duration sync) {
+  if (!is_started_) return;
   synced(sync);
+  for (std::string& title : std::exchange(unsaved_, {})) order(flood::Unshare{std::move(title)});
+  if (std::exchange(has_finished_, false)) save_hashed([] {});
+  take_written();
   tend_checkpoints(checkpoint_every_);
   store_.release(machine().released().value());
 }
 
 void FilesDriver::follow(const Roster& roster) {
-  if (machine().directory().away()) return;
+  if (!is_started_) roster_ = roster;
+  if (!is_started_ || machine().directory().away()) return;
   for (const NodeId node : roster.nodes()) {
     if (node != machine().self()) order(flood::LogIn{node});
   }
 }
 
-std::set<NodeId> FilesDriver::take_senders(const std::string& name) {
-  auto senders = senders_.extract(name);
-  return senders ? std::move(senders.mapped()) : std::set<NodeId>();
+FilesDriver::Outcome FilesDriver::take_outcome(const std::string& name) {
+  auto outcome = outcomes_.extract(name);
+  return outcome ? std::move(outcome.mapped()) : Outcome();
 }
 
-void FilesDriver::reopen() {
-  file_store_.forget_offered();
-  served_ = {};
+std::string FilesDriver::problem() const {
+  const std::string& folder = file_store_.folder();
+  if (!is_started_) return "unfinished downloads are being checked; try again later";
+  if (is_out_of_room()) return "the disk is full; free some space for " + folder;
+  const bool sync_hangs = !is_moving_ && worker_.delay() > stalled_after * 3;
+  if (sync_hangs || reader_.delay() > stalled_after || writer_.delay() > stalled_after)
+    return "the disk does not respond; check the disk of " + folder;
+  if (!folder_) return "the shared directory " + folder + " cannot be opened; create or mount it";
+  return {};
 }
 
-bool FilesDriver::is_as_hashed(const flood::Listing& listing, const OpenFile& file) {
-  const bool changed =
-      !file || hashed_.state_of(listing, FileStore::stamp_of(*file)) == HashedFiles::State::changed;
-  if (!changed) return true;
-  // It may be a step of the machine that asks.
-  net::asio::post(io_, [this, listing] {
-    const flood::Listing* const now = machine().index().find(listing.title);
-    if (now == nullptr || now->file != listing.file || !has_room()) return;  // it was heard before
-    log_.info("a shared file has changed; indexing it again", {{"name", listing.title}});
-    reopen();
-    ask(flood::Unshare{listing.title}, seconds(60), [](auto&&) {});
-    if (changed_) changed_(listing.title);
+void FilesDriver::inspect_later() {
+  inspection_timer_.expires_after(between_inspections);
+  inspection_timer_.async_wait([this](const net::ErrorCode& error) {
+    if (error) return;
+    writer_.retry();
+    if (std::string now = problem(); now != reported_problem_) {
+      if (now.empty()) log_.info("file sharing works again");
+      if (!now.empty()) log_.warning("file sharing is held up", {{"reason", now}});
+      reported_problem_ = std::move(now);
+    }
+    inspect_folder();
+    inspect_downloads();
+    inspect_later();
   });
-  return false;
 }
 
-const flood::Fetching* FilesDriver::fetching(const FileId& file) const {
-  for (const flood::Fetching& each : machine().transfers().fetching()) {
-    if (each.verified && each.file == file) return &each;
+void FilesDriver::inspect_folder() {
+  if (std::exchange(inspects_folder_, true)) return;
+  const auto found = std::make_shared<std::optional<FileIdentity>>();
+  reader_.give([this, found] { *found = file_store_.identity(); },
+               [this, found] {
+                 inspects_folder_ = false;
+                 if (std::exchange(folder_, *found) != *found && replaced_) replaced_();
+               });
+}
+
+void FilesDriver::inspect_downloads() {
+  if (downloads_.empty() || std::exchange(inspects_downloads_, true)) return;
+  const auto failures = std::make_shared<std::map<std::shared_ptr<Download>, std::string>>();
+  for (const auto& [title, download] : downloads_) (*failures)[download] = {};
+  worker_.give(
+      [failures] {
+        for (auto& [download, failure] : *failures) {
+          download->part.check_place();
+          failure = download->part.failure();
+        }
+      },
+      [this, failures] {
+        inspects_downloads_ = false;
+        for (const auto& [download, failure] : *failures) {
+          if (!failure.empty()) give_up(download, failure);
+        }
+      });
+}
+
+// A download that is being finished fails there.
+void FilesDriver::give_up(const std::shared_ptr<Download>& download, const std::string& why) {
+  const std::string& title = download->part.title();
+  if (download_of(download->id) != download || is_finishing(title)) return;
+  outcomes_[title].failure = why;
+  order(flood::Unshare{title});
+}
+
+void FilesDriver::save_hashed(std::function<void()> then) {
+  awaiting_save_.push_back(std::move(then));
+  start_saving();
+}
+
+void FilesDriver::start_saving() {
+  if (awaiting_save_.empty() || std::exchange(is_saving_, true)) return;
+  hashed_.keep_only(machine().index().files());
+  worker_.give([copy = hashed_] { copy.save(); },
+               [this, waiting = std::exchange(awaiting_save_, {})] {
+                 is_saving_ = false;
+                 for (const auto& then : waiting) then();
+                 start_saving();
+               });
+}
+
+std::shared_ptr<Download> FilesDriver::download_of(const FileId& file) const {
+  for (const auto& [title, download] : downloads_) {
+    if (download->id == file) return download;
   }
   return nullptr;
 }
 
+const flood::Fetching* FilesDriver::fetching(const std::string& title) const {
+  for (const flood::Fetching& each : machine().transfers().fetching()) {
+    if (each.title == title) return &each;
+  }
+  return nullptr;
+}
+
+bool FilesDriver::is_finishing(const std::string& title) const {
+  const flood::Fetching* const fetch = fetching(title);
+  return fetch != nullptr && fetch->finishing;
+}
+
 bool FilesDriver::deliver(NodeId from, std::string_view bytes) {
+  if (!is_started_) return true;
   if (!is_chunk(bytes)) return ServiceDriver::deliver(from, bytes);
   const auto chunk = read_chunk(bytes);
-  if (!chunk) return false;
-  const flood::Fetching* const fetch = fetching(chunk->file);
-  const auto* supplier = fetch == nullptr ? nullptr : fetch->suppliers.find(from);
-  if (supplier == nullptr || !supplier->asked.contains(chunk->number)) return true;  // nobody asked
+  if (chunk) take_chunk(from, *chunk);
+  return chunk.has_value();
+}
+
+// The machine also hears of a chunk that it does not keep, which frees room in the window.
+void FilesDriver::take_chunk(NodeId from, const ChunkMessage& chunk) {
   flood::Content content;
-  content.known = {fast_sha256(chunk->content), static_cast<std::uint32_t>(chunk->content.size())};
-  if (content.known->hash == fetch->manifest.chunks[chunk->number]) {
-    ++counts_.chunks_received;
-    counts_.bytes_received += chunk->content.size();
-    if (!has_room() || !keep(*fetch, chunk->number, chunk->content)) return true;
-    senders_[fetch->title].insert(from);
-  } else {
+  if (machine().transfers().wants(from, chunk.file, chunk.number)) {
+    const std::shared_ptr<Download> download = download_of(chunk.file);
+    check(download != nullptr, "a fetch with a manifest has a download");
+    content.known = {fast_sha256(chunk.content), static_cast<std::uint32_t>(chunk.content.size())};
+    if (content.known->hash == fetching(download->part.title())->manifest.chunks[chunk.number]) {
+      ++counts_.chunks_received;
+      counts_.bytes_received += chunk.content.size();
+      return writer_.add(
+          {from, download, chunk.number, std::string(chunk.content), net::now(), {}});
+    }
     ++counts_.false_chunks;
   }
-  receive(from, flood::Chunk{chunk->file, chunk->number, std::move(content)});
-  return true;
+  receive(from, flood::Chunk{chunk.file, chunk.number, std::move(content)});
 }
 
-// Where there is no room it is as if the chunk were lost.
-bool FilesDriver::keep(const flood::Fetching& fetching, std::uint32_t number,
-                       std::string_view content) {
-  const auto file = on_their_way_.find(fetching.title);
-  if (file != on_their_way_.end() && write_at(*file->second, place_of(number), content))
-    return true;
-  if (++counts_.lost % 1000 == 1)
-    log_.warning("cannot write to the shared directory; free some disk space",
-                 {{"folder", file_store_.folder()}, {"chunks_lost", counts_.lost}});
-  return false;
-}
-
-const FilesDriver::Served* FilesDriver::served(const FileId& file) {
-  const auto is_good = [&] {
-    return served_.open && (!served_.offered || is_as_hashed(*served_.offered, served_.open));
-  };
-  if (served_.open && served_.file == file) return is_good() ? &served_ : nullptr;
-  for (const flood::Listing& each : machine().index().files()) {
-    if (each.file != file) continue;
-    served_ = {file, each.size, file_store_.offered(each.title), each};
-    if (is_good()) return &served_;
-  }
-  const flood::Fetching* const fetch = fetching(file);
-  const auto part = fetch == nullptr ? on_their_way_.end() : on_their_way_.find(fetch->title);
-  if (part == on_their_way_.end()) return nullptr;
-  served_ = {file, fetch->manifest.size, part->second};
-  return &served_;
-}
-
-void FilesDriver::send(NodeId to, flood::Message&& message) {
-  const auto* chunk = std::get_if<flood::Chunk>(&message);
-  auto* hit = std::get_if<flood::Hit>(&message);
-  if (hit != nullptr && hit->owner == machine().self()) {
-    // Nobody is told of a file that is another one by now.
-    std::erase_if(hit->files, [this](const flood::Listing& each) {
-      const bool is_offered = machine().index().find(each.title) != nullptr;
-      return is_offered && !is_as_hashed(each, file_store_.open(each.title));
-    });
-    if (hit->files.empty()) return;
-  }
-  if (chunk == nullptr) {
-    const bool searches = std::holds_alternative<flood::Query>(message) ||
-                          std::holds_alternative<flood::Hit>(message);
-    if (searches && mail_watcher_) mail_watcher_(to, message);
-    const bool asks = std::holds_alternative<flood::ChunkWanted>(message);
-    ServiceDriver::send(to, std::move(message));
-    if (asks && ++asked_chunks_ % asked_at_a_time == 0) hurry_();
-    return;
-  }
-  const Served* const file = served(chunk->file);
-  if (file != nullptr) {
-    const std::size_t size = flood::size_of_chunk(file->size, chunk->number);
-    message_.clear();
-    char* const into = write_chunk(chunk->file, chunk->number, size, message_);
-    if (read_at(*file->open, place_of(chunk->number), into, size)) {
-      ++counts_.chunks_sent;
-      counts_.bytes_sent += size;
-      return carry(to, net::Channel::reliable, message_);
+// While chunks cannot be written or logged, the machine asks for no more and blames no source.
+void FilesDriver::take_written() {
+  while (has_room()) {
+    const auto arrival = writer_.take_written();
+    if (!arrival) break;
+    const std::shared_ptr<Download>& download = arrival->download;
+    if (!arrival->failure.empty()) give_up(download, arrival->failure);
+    if (download_of(download->id) != download ||
+        !machine().transfers().wants(arrival->from, download->id, arrival->number)) {
+      take_chunk(arrival->from, {download->id, arrival->number, arrival->bytes});
+      continue;
     }
+    flood::Content content;
+    content.known = {fetching(download->part.title())->manifest.chunks[arrival->number],
+                     static_cast<std::uint32_t>(arrival->bytes.size())};
+    outcomes_[download->part.title()].senders.insert(arrival->from);
+    receive(arrival->from, flood::Chunk{download->id, arrival->number, std::move(content)});
   }
-  ++counts_.unreadable;
-  ServiceDriver::send(to, flood::NotHere{chunk->file, chunk->number});
+  if (writer_.is_full() && !is_paused_) ++counts_.lost;
+  const bool pauses = is_out_of_room() || writer_.delay() > pause_after_;
+  if (std::exchange(is_paused_, pauses) != pauses) report_disk(pauses);
 }
 
 void FilesDriver::persist(std::vector<Record>&& records) {
   for (Record& record : records) {
-    const WaveNumber wave = wave_of(record);
+    const WaveNumber wave = std::visit([this](const auto& each) { return wave_of(each); }, record);
     held_.emplace_back(wave, std::move(record));
   }
   release();
   begin_wave();
 }
 
-// Which must be over before the record may go down; 0: none.
-FilesDriver::WaveNumber FilesDriver::wave_of(const Record& record) {
-  return std::visit(Overloaded{[&](const flood::Begun& e) -> WaveNumber {
-                                 on_their_way_.erase(e.title);
-                                 if (auto file = file_store_.make(e.title, e.manifest.size))
-                                   on_their_way_[e.title] = std::move(file);
-                                 return 0;
-                               },
-                               [&](const flood::Kept& e) -> WaveNumber {
-                                 const auto& file = on_their_way_.at(fetching(e.file)->title);
-                                 auto& syncs = next_.syncs;
-                                 if (std::find(syncs.begin(), syncs.end(), file) == syncs.end())
-                                   syncs.push_back(file);
-                                 ++next_.chunks;
-                                 return begun_ + 1;
-                               },
-                               [&](const flood::Offered& e) -> WaveNumber {
-                                 const auto& all = machine().transfers().fetching();
-                                 const bool fetched =
-                                     std::any_of(all.begin(), all.end(), [&](const auto& each) {
-                                       return each.title == e.title && each.finishing;
-                                     });
-                                 if (!fetched) return 0;
-                                 next_.moves.push_back(move_of(e));
-                                 return begun_ + 1;
-                               },
-                               [](Checkpoint) -> WaveNumber { return 0; },
-                               [&](const flood::Withdrawn& e) -> WaveNumber {
-                                 on_their_way_.erase(e.title);
-                                 served_ = {};
-                                 file_store_.discard(e.title);
-                                 return 0;
-                               }},
-                    record);
+// These return the wave that must be over before the record may go down; 0: none.
+FilesDriver::WaveNumber FilesDriver::wave_of(const flood::Begun& begun) {
+  const auto download = std::make_shared<Download>(
+      file_store_, begun.title, fetching(begun.title)->file.value(), begun.manifest.size);
+  downloads_[begun.title] = download;
+  unlogged_.push_back(download);
+  return 0;
 }
 
-FilesDriver::Move FilesDriver::move_of(const flood::Offered& offered) {
-  Move move{offered.title, nullptr, offered.manifest.size};
-  if (on_their_way_.erase(offered.title) > 0) return move;
-  const FileId file = flood::id_of(offered.manifest);
-  for (const flood::Listing& each : machine().index().files()) {
-    if (each.file != file || move.copied) continue;
-    OpenFile same = file_store_.offered(each.title);
-    if (is_as_hashed(each, same)) move.copied = std::move(same);
+FilesDriver::WaveNumber FilesDriver::wave_of(const flood::Kept& kept) {
+  next_.syncs.insert(download_of(kept.file));
+  ++next_.chunks;
+  return begun_ + 1;
+}
+
+FilesDriver::WaveNumber FilesDriver::wave_of(const flood::Offered& offered) {
+  if (!is_finishing(offered.title)) return 0;
+  Move move{.manifest = offered.manifest};
+  if (auto download = downloads_.extract(offered.title)) {
+    move.download = std::move(download.mapped());
+  } else {
+    const FileId file = fetching(offered.title)->file.value();
+    move.download =
+        std::make_shared<Download>(file_store_, offered.title, file, move.manifest.size);
+    move.copied.emplace();
+    for (const flood::Listing& each : machine().index().files()) {
+      if (each.file == file) move.copied->push_back(each.title);
+    }
   }
-  return move;
+  next_.moves.push_back(std::move(move));
+  return begun_ + 1;
 }
 
+FilesDriver::WaveNumber FilesDriver::wave_of(const flood::Withdrawn& withdrawn) {
+  auto download = downloads_.extract(withdrawn.title);
+  if (!download) return 0;
+  next_.discards.push_back(std::move(download.mapped()));
+  return begun_ + 1;
+}
+
+// The log never says that a file is offered which did not get its name.
 void FilesDriver::release() {
   while (!held_.empty() && held_.front().first <= done_) {
-    ServiceDriver::persist({std::move(held_.front().second)});
+    auto [wave, record] = std::move(held_.front());
     held_.pop_front();
+    const auto* offered = std::get_if<flood::Offered>(&record);
+    is_move_.push_back(offered != nullptr && wave != 0);
+    if (is_move_.back() && !moved_.at(offered->title).stamp)
+      record = flood::Withdrawn{std::string(offered->title)};
+    ServiceDriver::persist({std::move(record)});
   }
 }
 
 void FilesDriver::begin_wave() {
-  if (begun_ > done_ || (next_.syncs.empty() && next_.moves.empty())) return;
-  if (next_.chunks >= large_wave || !next_.moves.empty()) return start_wave();
+  const bool is_urgent = !next_.moves.empty() || !next_.discards.empty();
+  if (begun_ > done_ || (next_.syncs.empty() && !is_urgent)) return;
+  if (next_.chunks >= large_wave || is_urgent) return start_wave();
   if (std::exchange(wave_due_, true)) return;
   wave_timer_.expires_after(longest_wait);
   wave_timer_.async_wait([this](const net::ErrorCode& error) {
@@ -288,47 +344,56 @@ void FilesDriver::begin_wave() {
 void FilesDriver::start_wave() {
   ++begun_;
   const auto wave = std::make_shared<Wave>(std::exchange(next_, {}));
+  is_moving_ = !wave->moves.empty();
   worker_.give([this, wave] { do_wave(*wave); },
                [this, wave] {
                  done_ = begun_;
+                 is_moving_ = false;
                  ++counts_.syncs;
-                 for (std::string& name : wave->failed) gone_.push_back(std::move(name));
+                 for (Move& move : wave->moves) moved_[move.download->part.title()] = move;
+                 if (!wave->discards.empty()) writer_.retry();
                  release();
                  begin_wave();
                });
 }
 
-// By the worker.
-void FilesDriver::do_wave(Wave& wave) const {
-  for (const OpenFile& file : wave.syncs) file_store_.sync(*file);
-  for (const Move& move : wave.moves) {
-    bool good = true;
-    if (move.copied) {
-      const OpenFile file = file_store_.make(move.title, move.size);
-      good = file && copy(*move.copied, *file, move.size);
-      if (good) file_store_.sync(*file);
-    }
-    if (!good || !file_store_.finish(move.title)) wave.failed.push_back(move.title);
+// By the worker. If a sync fails, its Kept records still go down: they are checked at every start.
+void FilesDriver::do_wave(Wave& wave) {
+  for (const auto& download : wave.discards) download->part.discard();
+  for (const auto& download : wave.syncs) download->part.sync();
+  for (Move& move : wave.moves) {
+    PartialFile& part = move.download->part;
+    if (move.copied) part.copy(*move.copied, keep_going());
+    move.stamp = part.finish(std::exchange(move.manifest, {}), keep_going());
+    move.failure = part.failure();
   }
 }
 
+// The machine hears next that the record is durable.
 void FilesDriver::written(const Record& record) {
-  const auto* offered = std::get_if<flood::Offered>(&record);
-  if (offered == nullptr || std::erase(gone_, offered->title) == 0) return;
-  log_.warning("cannot move a downloaded file into the shared directory",
-               {{"name", offered->title}});
-  // The machine hears first that it is offered.
-  net::asio::post(io_, [this, title = offered->title] {
-    if (has_room()) ask(flood::Unshare{title}, seconds(60), [](auto&&) {});
-  });
-}
-
-void FilesDriver::note_finished(const FileId& file) {
-  for (const flood::Listing& each : machine().index().files()) {
-    const OpenFile there = each.file == file ? file_store_.open(each.title) : nullptr;
-    if (there) hashed_.note(each, FileStore::stamp_of(*there));
+  const bool is_move = is_move_.front();
+  is_move_.pop_front();
+  if (std::holds_alternative<flood::Begun>(record)) {
+    unlogged_.front()->is_logged = true;
+    unlogged_.pop_front();
+    writer_.resume();
   }
-  hashed_.save(machine().index().files());
+  if (!is_move) return;
+  const auto* offered = std::get_if<flood::Offered>(&record);
+  const std::string& title =
+      offered != nullptr ? offered->title : std::get<flood::Withdrawn>(record).title;
+  const Move move = std::move(moved_.extract(title).mapped());
+  if (move.stamp) {
+    hashed_.note({title, move.download->id, move.stamp->size}, *move.stamp);
+    has_finished_ = true;
+    ++counts_.finished;
+    log_.info("download complete", {{"file", move.download->id.hash.hex()}});
+  } else {
+    log_.warning("cannot move a downloaded file into the shared directory",
+                 {{"name", title}, {"reason", move.failure}});
+    outcomes_[title].failure = move.failure;
+    unsaved_.push_back(title);
+  }
 }
 
 void FilesDriver::notify(flood::Notice&& notice) {
@@ -346,11 +411,6 @@ void FilesDriver::notify(flood::Notice&& notice) {
                                        {{"file", e.file.hash.hex()},
                                         {"peer", e.peer},
                                         {"reason", name_of(e.flaw)}});
-                        },
-                        [&](const flood::FileFinished& e) {
-                          ++counts_.finished;
-                          note_finished(e.file);
-                          log_.info("download complete", {{"file", e.file.hash.hex()}});
                         },
                         [](const auto&) {}},
              notice);

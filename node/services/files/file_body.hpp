@@ -1,37 +1,68 @@
-// FileBody: the content of a file as the body of an answer, read as it leaves.
+// FileBody: the content of a file as the body of an answer. A worker reads it one piece ahead.
 #pragma once
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <string>
 #include <utility>
 
 #include "net/http/server.hpp"
 #include "node/services/files/file_store.hpp"
+#include "node/services/files/worker.hpp"
 
 namespace lockstep::node {
 
 class FileBody final : public net::HttpBody {
  public:
-  FileBody(OpenFile file, std::uint64_t size) : file_(std::move(file)), size_(size) {}
+  // The body ends early if the file no longer has this stamp.
+  FileBody(OpenFile file, const FileStamp& stamp, Worker& reader)
+      : file_(std::move(file)), stamp_(stamp), reader_(reader) {}
 
-  [[nodiscard]] std::uint64_t size() const override { return size_; }
+  [[nodiscard]] std::uint64_t size() const override { return stamp_.size; }
+  [[nodiscard]] bool is_ready(const std::function<void()>& wake) override {
+    if (!next_) read_ahead();
+    if (!next_->is_read) next_->wake = wake;
+    return next_->is_read;
+  }
   [[nodiscard]] bool read(std::string& out) override {
-    const std::size_t count = std::min<std::uint64_t>(size_ - at_, piece);
-    const std::size_t before = out.size();
-    out.resize(before + count);
-    if (!read_at(*file_, at_, out.data() + before, count)) return false;
-    at_ += count;
+    if (!next_->is_good) return false;
+    out += next_->bytes;
+    at_ += next_->bytes.size();
+    if (!done()) read_ahead();
     return true;
   }
-  [[nodiscard]] bool done() const override { return at_ == size_; }
+  [[nodiscard]] bool done() const override { return at_ == size(); }
 
  private:
-  static constexpr std::uint64_t piece = 256 * 1024;
+  struct Piece {
+    std::string bytes;
+    bool is_good = false, is_read = false;
+    std::function<void()> wake;
+  };
+  static constexpr std::uint64_t piece_size = std::uint64_t{256} * 1024;
+
+  void read_ahead() {
+    if (!next_) next_ = std::make_shared<Piece>();
+    next_->is_read = false;
+    reader_.give(
+        [piece = next_, file = file_, stamp = stamp_, at = at_] {
+          piece->bytes.resize(std::min(stamp.size - at, piece_size));
+          piece->is_good = read_at(*file, at, piece->bytes.data(), piece->bytes.size()) &&
+                           FileStore::stamp_of(*file) == stamp;
+        },
+        [piece = next_] {
+          piece->is_read = true;
+          if (const auto wake = std::exchange(piece->wake, nullptr)) wake();
+        });
+  }
 
   OpenFile file_;
-  std::uint64_t size_;
+  FileStamp stamp_;
+  Worker& reader_;
   std::uint64_t at_ = 0;
+  std::shared_ptr<Piece> next_;
 };
 
 }  // namespace lockstep::node

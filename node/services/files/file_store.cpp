@@ -6,22 +6,13 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstdio>
 #include <filesystem>
 #include <system_error>
 
-#include "core/base/sha256.hpp"
 #include "core/flood/names.hpp"
 #include "net/storage/log_store.hpp"
 
 namespace lockstep::node {
-namespace {
-
-std::string on_its_way(const std::string& name) {
-  return flood::is_in_subfolder(name) ? ".part-." + sha256(name).hex() : ".part-" + name;
-}
-
-std::string last_part(const std::string& name) { return std::string(flood::without_folders(name)); }
 
 OpenFile open_in(const OpenFile& folder, const std::string& part, int flags) {
   if (!folder) return nullptr;
@@ -33,8 +24,6 @@ OpenFile open_in(const OpenFile& folder, const std::string& part, int flags) {
   struct stat about {};
   return ::fstat(fd, &about) == 0 && S_ISREG(about.st_mode) ? file : nullptr;
 }
-
-}  // namespace
 
 bool read_at(const Descriptor& file, std::uint64_t offset, char* into, std::size_t size) {
   while (size > 0) {
@@ -62,17 +51,29 @@ bool write_at(const Descriptor& file, std::uint64_t offset, std::string_view byt
 FileStore::FileStore(std::string folder, const std::string& closed) : folder_(std::move(folder)) {
   std::error_code error;
   std::filesystem::create_directories(folder_, error);
-  const int fd = ::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (fd < 0) fail("open", "");
-  directory_ = std::make_shared<const Descriptor>(fd);
+  if (!root())
+    throw net::StorageFailed("cannot open " + folder_ + ": " +
+                             std::generic_category().message(errno) +
+                             "; look at the disk and at files.shared");
   struct stat about {};
   if (::stat(closed.c_str(), &about) == 0) closed_ = {about.st_dev, about.st_ino};
 }
 
-void FileStore::fail(const std::string& what, const std::string& name) const {
-  throw net::StorageFailed("cannot " + what + " " + folder_ + (name.empty() ? "" : "/" + name) +
-                           ": " + std::generic_category().message(errno) +
-                           "; look at the disk and at files.shared");
+OpenFile FileStore::root() const {
+  const int fd = ::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  return fd < 0 ? nullptr : std::make_shared<const Descriptor>(fd);
+}
+
+std::optional<FileIdentity> FileStore::identity() const {
+  struct stat about {};
+  if (::stat(folder_.c_str(), &about) != 0 || !S_ISDIR(about.st_mode)) return std::nullopt;
+  return FileIdentity(about.st_dev, about.st_ino);
+}
+
+FileIdentity FileStore::identity_of(const Descriptor& file) {
+  struct stat about {};
+  return ::fstat(file.fd(), &about) == 0 ? FileIdentity(about.st_dev, about.st_ino)
+                                         : FileIdentity();
 }
 
 OpenFile FileStore::enter(const Descriptor& folder, const std::string& part) const {
@@ -87,12 +88,12 @@ OpenFile FileStore::enter(const Descriptor& folder, const std::string& part) con
 
 OpenFile FileStore::folder_of(const std::string& name, bool making) const {
   if (!flood::refusal_of_name(name).empty()) return nullptr;
-  OpenFile folder = directory_;
+  OpenFile folder = root();
   for (const auto& part : std::filesystem::path(name).parent_path()) {
-    const bool is_made = making && ::mkdirat(folder->fd(), part.c_str(), 0755) == 0;
-    if (is_made && ::fsync(folder->fd()) != 0) fail("sync a folder of", name);
-    folder = enter(*folder, part);
     if (!folder) break;
+    const bool is_made = making && ::mkdirat(folder->fd(), part.c_str(), 0755) == 0;
+    if (is_made && ::fsync(folder->fd()) != 0) return nullptr;
+    folder = enter(*folder, part);
   }
   return folder;
 }
@@ -116,13 +117,15 @@ bool FileStore::list(const Descriptor& folder, const std::string& prefix,
 
 std::vector<std::string> FileStore::names() const {
   std::vector<std::string> names;
-  if (list(*directory_, "", names)) std::sort(names.begin(), names.end());
+  const OpenFile folder = root();
+  if (folder && list(*folder, "", names)) std::sort(names.begin(), names.end());
   return names;
 }
 
 std::string FileStore::in_the_way_of(const std::string& name) const {
   if (!flood::refusal_of_name(name).empty()) return name;
-  OpenFile folder = directory_;
+  OpenFile folder = root();
+  if (!folder) return {};
   std::filesystem::path way;
   for (const auto& part : std::filesystem::path(name)) {
     struct stat about {};
@@ -135,7 +138,7 @@ std::string FileStore::in_the_way_of(const std::string& name) const {
 }
 
 OpenFile FileStore::open(const std::string& name) const {
-  return open_in(folder_of(name), last_part(name), O_RDONLY);
+  return open_in(folder_of(name), std::string(flood::without_folders(name)), O_RDONLY);
 }
 
 FileStamp FileStore::stamp_of(const Descriptor& file) {
@@ -145,55 +148,9 @@ FileStamp FileStore::stamp_of(const Descriptor& file) {
           about.st_mtim.tv_sec * std::int64_t{1'000'000'000} + about.st_mtim.tv_nsec, about.st_ino};
 }
 
-OpenFile FileStore::offered(const std::string& name) {
-  const auto found = std::find_if(open_.begin(), open_.end(),
-                                  [&](const auto& each) { return each.first == name; });
-  if (found != open_.end()) {
-    std::rotate(found, found + 1, open_.end());
-    return open_.back().second;
-  }
-  OpenFile file = open(name);
-  if (!file) return nullptr;
-  if (open_.size() >= most_open) open_.erase(open_.begin());
-  open_.emplace_back(name, file);
-  return file;
-}
-
-OpenFile FileStore::make(const std::string& name, std::uint64_t size) const {
-  OpenFile file = open_in(directory_, on_its_way(name), O_RDWR | O_CREAT | O_TRUNC);
-  if (!file || ::ftruncate(file->fd(), static_cast<off_t>(size)) != 0) return nullptr;
-  return file;
-}
-
-OpenFile FileStore::take_up(const std::string& name, std::uint64_t size) const {
-  OpenFile file = open_in(directory_, on_its_way(name), O_RDWR);
-  if (!file) {
-    // It was whole, and the node ended before it could say so.
-    const OpenFile folder = folder_of(name);
-    file = open_in(folder, last_part(name), O_RDWR);
-    if (!file || stamp_of(*file).size != size) return nullptr;
-    if (::renameat(folder->fd(), last_part(name).c_str(), directory_->fd(),
-                   on_its_way(name).c_str()) != 0)
-      return nullptr;
-  }
-  return stamp_of(*file).size == size ? file : nullptr;
-}
-
-void FileStore::discard(const std::string& name) const {
-  ::unlinkat(directory_->fd(), on_its_way(name).c_str(), 0);
-}
-
-void FileStore::sync(const Descriptor& file) const {
-  if (::fdatasync(file.fd()) != 0) fail("sync a file in", "");
-}
-
-bool FileStore::finish(const std::string& name) const {
-  const OpenFile folder = folder_of(name, true);
-  if (!folder || ::renameat(directory_->fd(), on_its_way(name).c_str(), folder->fd(),
-                            last_part(name).c_str()) != 0)
-    return false;
-  if (::fsync(folder->fd()) != 0) fail("sync the folder of", name);
-  return true;
+std::optional<FileStamp> FileStore::stamp_at(const std::string& name) const {
+  const OpenFile file = open(name);
+  return file ? std::optional(stamp_of(*file)) : std::nullopt;
 }
 
 }  // namespace lockstep::node

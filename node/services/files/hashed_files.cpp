@@ -40,13 +40,16 @@ HashedFiles::State HashedFiles::state_of(const flood::Listing& listing,
   return known->second.stamp == stamp ? State::same : State::changed;
 }
 
-// In its place at once or not at all. Whatever goes wrong costs a look at the files.
-void HashedFiles::save(const std::vector<flood::Listing>& offered) {
+void HashedFiles::keep_only(const std::vector<flood::Listing>& offered) {
   std::map<std::string, Known> kept;
   for (const flood::Listing& each : offered) {
     if (auto known = known_.extract(each.title)) kept.insert(std::move(known));
   }
   known_ = std::move(kept);
+}
+
+// In its place at once or not at all. Whatever goes wrong costs a look at the files.
+void HashedFiles::save() const {
   const std::string next = path_ + ".next";
   std::ofstream file(next, std::ios::trunc);
   file << first_line << '\n';

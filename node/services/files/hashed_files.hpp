@@ -23,7 +23,8 @@ class HashedFiles {
   // Whether the file is still the one that was hashed for this listing.
   [[nodiscard]] State state_of(const flood::Listing& listing, const FileStamp& stamp) const;
   // Keeps what is known of these, which are offered, and of no others.
-  void save(const std::vector<flood::Listing>& offered);
+  void keep_only(const std::vector<flood::Listing>& offered);
+  void save() const;
 
  private:
   struct Known {

@@ -49,7 +49,8 @@ TEST_CASE("what is known of offered files survives a restart") {
   {
     HashedFiles files(notes.path);
     for (const char* name : {"a", " b  c ", "ä", "gone"}) files.note(listing(name), stamp);
-    files.save({listing("a"), listing(" b  c "), listing("ä")});
+    files.keep_only({listing("a"), listing(" b  c "), listing("ä")});
+    files.save();
     CHECK(files.state_of(listing("gone"), stamp) == State::unknown);
   }
   const HashedFiles files(notes.path);
@@ -61,11 +62,12 @@ TEST_CASE("what is known of offered files survives a restart") {
 
 TEST_CASE("rubbish in its place is as good as nothing, and a line that is cut is none") {
   const Notes notes;
-  HashedFiles(notes.path).save({});
+  HashedFiles(notes.path).save();
   HashedFiles written(notes.path);
   written.note(listing("a"), stamp);
   written.note(listing("b"), stamp);
-  written.save({listing("a"), listing("b")});
+  written.keep_only({listing("a"), listing("b")});
+  written.save();
   std::string whole(fs::file_size(notes.path), '\0');
   std::ifstream(notes.path).read(whole.data(), static_cast<std::streamsize>(whole.size()));
   const auto known = [&](const std::string& text) {

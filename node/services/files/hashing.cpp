@@ -44,13 +44,15 @@ Hash fast_sha256(std::string_view bytes) {
   return sum.hash();
 }
 
-std::optional<flood::Manifest> manifest_of(const Descriptor& file, std::uint64_t size) {
+std::optional<flood::Manifest> manifest_of(const Descriptor& file, std::uint64_t size,
+                                           const KeepGoing& keep_going) {
   flood::Manifest manifest{.size = size, .whole = {}, .chunks = {}};
   manifest.chunks.reserve(flood::chunks_of(size));
   std::string chunk(std::min<std::uint64_t>(size, flood::chunk_size), '\0');
   Sum whole;
   for (std::uint64_t at = 0; at < size; at += chunk.size()) {
     chunk.resize(std::min<std::uint64_t>(size - at, flood::chunk_size));
+    if (keep_going && !keep_going()) return std::nullopt;
     if (!read_at(file, at, chunk.data(), chunk.size())) return std::nullopt;
     whole.add(chunk);
     manifest.chunks.push_back(fast_sha256(chunk));

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "core/flood/manifest.hpp"
-#include "node/services/files/descriptor.hpp"
+#include "node/services/files/file_store.hpp"
 
 namespace lockstep::node {
 
@@ -13,7 +13,7 @@ namespace lockstep::node {
 
 // What the first `size` bytes of the file consist of, in little memory. Nothing: they cannot be
 // read. REQUIRES: size <= flood::largest_file.
-[[nodiscard]] std::optional<flood::Manifest> manifest_of(const Descriptor& file,
-                                                         std::uint64_t size);
+[[nodiscard]] std::optional<flood::Manifest> manifest_of(const Descriptor& file, std::uint64_t size,
+                                                         const KeepGoing& keep_going = nullptr);
 
 }  // namespace lockstep::node

@@ -42,6 +42,8 @@ ServiceHealth FilesService::health() const {
         "mount");
   } else if (!probed.problem.empty()) {
     health.problems.push_back(probed.problem);
+  } else if (const std::string problem = host_.problem(); !problem.empty() && !host_.is_full()) {
+    health.problems.push_back("file sharing is held up: " + problem);
   }
   return health;
 }

@@ -17,6 +17,8 @@ namespace {
 constexpr Duration patience = seconds(60);  // of a record on its way to the disk
 // Between two runs for one file that changes all the time.
 constexpr Duration pause = seconds(60);
+// The outcome of a run is applied in slices, so that other services get their turns.
+constexpr std::size_t files_in_slice = 64, chunks_in_slice = 16384;
 
 }  // namespace
 
@@ -38,6 +40,7 @@ void Indexer::run_for_waiting() {
 void Indexer::begin(Scan whole, Done done) {
   check(!busy_, "one run at a time");
   busy_ = true;
+  whole.finished = host_.counts().finished;
   whole.subfolders = host_.has_subfolders();
   const auto scan = std::make_shared<Scan>(std::move(whole));
   for (const flood::Listing& each : host_.machine().index().files())
@@ -48,6 +51,7 @@ void Indexer::begin(Scan whole, Done done) {
 
 // By the worker.
 void Indexer::look(Scan& scan) {
+  scan.outcome.has_folder = host_.file_store().root() != nullptr;
   if (scan.all) {
     std::vector<std::string> names;
     const std::vector<std::string> there = host_.file_store().names();
@@ -67,7 +71,7 @@ void Indexer::look_at(const std::string& name, Scan& scan) {
   if (!is_utf8(name)) return skip("its name is not valid UTF-8");
   const OpenFile file = host_.file_store().open(name);
   const auto offered = scan.offered.find(name);
-  if (!file && offered != scan.offered.end()) return;  // it is gone
+  if (!file && offered != scan.offered.end()) return scan.gone.push_back(name);
   if (!file) return skip("it is not a regular file, or is not readable");
   if (flood::is_in_subfolder(name) && !scan.subfolders && offered == scan.offered.end())
     return skip(FilesDriver::no_subfolders);
@@ -81,38 +85,47 @@ void Indexer::look_at(const std::string& name, Scan& scan) {
       return;
     }
   }
-  auto manifest = manifest_of(*file, stamp.size);
+  auto manifest = manifest_of(*file, stamp.size, [this] { return !worker_.ended(); });
   if (!manifest || FileStore::stamp_of(*file) != stamp) return skip("it changed while it was read");
   scan.outcome.hashed_bytes += stamp.size;
-  scan.found.push_back({name, stamp, std::move(*manifest), true});
+  const flood::FileId id = flood::id_of(*manifest);
+  scan.found.push_back({name, stamp, std::move(*manifest), true, id});
 }
 
-// `done` is called when the last reply is there.
+// One slice. The next one follows when the last reply is there.
 void Indexer::apply(const std::shared_ptr<Scan>& scan, const Done& done) {
-  host_.reopen();
+  const std::size_t all = scan->gone.size() + scan->found.size();
+  if (scan->applied == all) return end(scan, done);
   const std::weak_ptr<char> alive = alive_;
   const std::shared_ptr<void> last(nullptr, [this, alive, scan, done](void*) {
-    if (alive.expired()) return;
+    if (!alive.expired()) net::asio::post(io_, [this, scan, done] { apply(scan, done); });
+  });
+  std::size_t chunks = 0;
+  for (std::size_t files = 0;
+       files < files_in_slice && chunks < chunks_in_slice && scan->applied < all; ++files) {
+    const std::size_t place = scan->applied++;
+    if (place < scan->gone.size()) {
+      unshare(scan->gone[place], scan, last);
+      continue;
+    }
+    Candidate& each = scan->found[place - scan->gone.size()];
+    const flood::Listing* const listing = host_.machine().index().find(each.name);
+    if (listing != nullptr && (!each.hashed || listing->file == each.file)) {
+      host_.hashed().note(*listing, each.stamp);
+    } else if (each.hashed) {
+      chunks += each.manifest.chunks.size();
+      share(std::move(each), scan, last);
+    }
+  }
+}
+
+void Indexer::end(const std::shared_ptr<Scan>& scan, const Done& done) {
+  host_.save_hashed([this, scan, done] {
     busy_ = false;
-    host_.hashed().save(host_.machine().index().files());
     done(scan->outcome);
     run_for_waiting();
     look_at_changed();
   });
-  for (Candidate& each : scan->found) {
-    const flood::Listing* const listing = host_.machine().index().find(each.name);
-    const bool is_offered =
-        listing != nullptr && (!each.hashed || listing->file == flood::id_of(each.manifest));
-    if (is_offered) {
-      host_.hashed().note(*listing, each.stamp);
-    } else if (each.hashed) {
-      share(std::move(each), scan, last);
-    }
-  }
-  for (const std::string& name : scan->names) {
-    const bool is_offered = host_.machine().index().find(name) != nullptr;
-    if (is_offered && !host_.file_store().open(name)) unshare(name, scan, last);
-  }
 }
 
 void Indexer::share(Candidate&& candidate, const std::shared_ptr<Scan>& scan,
@@ -138,10 +151,13 @@ void Indexer::share(Candidate&& candidate, const std::shared_ptr<Scan>& scan,
 
 void Indexer::unshare(const std::string& name, const std::shared_ptr<Scan>& scan,
                       const std::shared_ptr<void>& last) {
+  if (host_.machine().index().find(name) == nullptr) return;
   if (!host_.has_room()) {
     scan->outcome.full = true;
     return;
   }
+  // A download may have brought the file back since the worker looked.
+  if (host_.counts().finished != scan->finished) changed_.emplace(name, net::now());
   host_.ask(flood::Unshare{name}, patience,
             [scan, last, name](auto&&) { scan->outcome.removed.push_back(name); });
 }

@@ -25,12 +25,13 @@ class Indexer {
     std::vector<std::string> added, removed;                   // names
     std::vector<std::pair<std::string, std::string>> skipped;  // and why
     std::uint64_t hashed_bytes = 0;
-    bool full = false;  // the log takes no more: not all was done
+    bool full = false;       // the log takes no more: not all was done
+    bool has_folder = true;  // otherwise the shared folder cannot be opened
   };
   using Done = std::function<void(const Outcome&)>;
 
   Indexer(net::asio::io_context& io, FilesDriver& host, net::Log& log)
-      : host_(host), log_(log), timer_(io), worker_(io) {}
+      : io_(io), host_(host), log_(log), timer_(io), worker_(io) {}
 
   [[nodiscard]] bool is_crowded() const { return waiting_.size() >= 64; }
   // Trusting: a file that is offered, has its size and was never hashed that this node knows of, is
@@ -45,6 +46,7 @@ class Indexer {
     FileStamp stamp;
     flood::Manifest manifest;  // empty: it is as it was
     bool hashed = false;
+    flood::FileId file = {};  // of the manifest
   };
   struct Scan {  // aggregates what a run needs, since the worker sees nothing else
     std::vector<std::string> names;  // to look at, sorted
@@ -55,12 +57,16 @@ class Indexer {
     std::vector<Candidate> found;
     Outcome outcome;
     bool subfolders = false;
+    std::vector<std::string> gone = {};  // offered, and not in the folder
+    std::size_t applied = 0;             // of `gone`, and then of `found`
+    std::uint64_t finished = 0;          // downloads before the run
   };
 
   void begin(Scan scan, Done done);
   void look(Scan& scan);
   void look_at(const std::string& name, Scan& scan);
   void apply(const std::shared_ptr<Scan>& scan, const Done& done);
+  void end(const std::shared_ptr<Scan>& scan, const Done& done);
   void share(Candidate&& candidate, const std::shared_ptr<Scan>& scan,
              const std::shared_ptr<void>& last);
   void unshare(const std::string& name, const std::shared_ptr<Scan>& scan,
@@ -68,6 +74,7 @@ class Indexer {
   void run_for_waiting();
   void look_at_changed();
 
+  net::asio::io_context& io_;
   FilesDriver& host_;
   net::Log& log_;
   bool busy_ = false;

@@ -19,8 +19,7 @@ class FilesService final : public Service {
   [[nodiscard]] FilesApi& api() { return api_; }
 
   void start() override {
-    host_.start();
-    api_.start();
+    host_.start([this] { api_.start(); });
   }
   bool deliver(NodeId from, std::string_view message) override {
     return host_.deliver(from, message);

@@ -9,6 +9,7 @@ namespace lockstep::node {
 
 Json FilesApi::own_json() const {
   const flood::Flood& machine = host_.machine();
+  const std::string problem = host_.problem();
   Json neighbours = Json::array();
   for (const auto& [id, neighbour] : machine.directory().neighbours())
     neighbours.push_back({{"node", id.value()},
@@ -18,7 +19,8 @@ Json FilesApi::own_json() const {
           {"neighbours", std::move(neighbours)},
           {"files", machine.index().size()},
           {"open_searches", machine.searches().open()},
-          {"room", !host_.is_full()},
+          {"room", !host_.is_out_of_room()},
+          {"problem", problem.empty() ? Json() : Json(problem)},
           {"sent_bytes", host_.counts().bytes_sent},
           {"received_bytes", host_.counts().bytes_received},
           {"dropped_sources", host_.counts().dropped_sources},
@@ -59,7 +61,8 @@ Json FilesApi::search_json(const Heard& heard) const {
   return json;
 }
 
-std::string FilesApi::files_json(const net::HttpRequest& request) const {
+net::HttpResponse FilesApi::files(const net::HttpRequest& request) const {
+  if (auto no = not_started()) return std::move(*no);
   constexpr std::size_t most = 1000;
   const auto* after = request.parameter("after");
   const auto& files = host_.machine().index().files();
@@ -72,7 +75,7 @@ std::string FilesApi::files_json(const net::HttpRequest& request) const {
   Json page = Json::array();
   for (; next != files.end() && page.size() < most; ++next)
     page.push_back({{"name", next->title}, {"size", next->size}, {"file", next->file.hash.hex()}});
-  return dumped({{"files", std::move(page)}, {"more", next != files.end()}});
+  return answers::json(200, {{"files", std::move(page)}, {"more", next != files.end()}});
 }
 
 Json FilesApi::fetch_json(const flood::Fetching& fetching) const {
@@ -80,14 +83,15 @@ Json FilesApi::fetch_json(const flood::Fetching& fetching) const {
   for (const auto& [node, supplier] : fetching.suppliers) sources.push_back(node.value());
   const std::uint64_t size = fetching.verified ? fetching.manifest.size : 0;
   const std::uint64_t here = std::min(std::uint64_t{fetching.kept} * flood::chunk_size, size);
-  const char* state = fetching.finishing           ? "finishing"
-                      : !fetching.verified         ? "searching"
-                      : fetching.suppliers.empty() ? "waiting"
-                                                   : "fetching";
+  const char* state = fetching.finishing   ? "finishing"
+                      : !fetching.verified ? "searching"
+                      : fetching.parked    ? "waiting"
+                                           : "fetching";
   double rate = 0;
   if (const auto begun = under_way_.find(fetching.title); begun != under_way_.end()) {
     const double seconds = (net::now() - begun->second.begun).seconds();
-    const double bytes = double{flood::chunk_size} * (fetching.kept - begun->second.had);
+    const std::uint32_t had = fetching.outdated.empty() ? begun->second.had : 0;
+    const double bytes = double{flood::chunk_size} * (fetching.kept - had);
     rate = seconds > 0 ? bytes / seconds : 0;
   }
   return {{"name", fetching.title},
@@ -114,7 +118,8 @@ Json FilesApi::under_way_json() const {
   return open;
 }
 
-std::string FilesApi::fetches_json() const {
+net::HttpResponse FilesApi::fetches() const {
+  if (auto no = not_started()) return std::move(*no);
   Json over = Json::array();
   for (auto each = ended_.rbegin(); each != ended_.rend(); ++each) {
     Json end{{"name", each->name}, {"outcome", each->outcome}};
@@ -125,7 +130,7 @@ std::string FilesApi::fetches_json() const {
     for (const NodeId node : each->senders) end["sources"].push_back(node.value());
     over.push_back(std::move(end));
   }
-  return dumped({{"under_way", under_way_json()}, {"ended", std::move(over)}});
+  return answers::json(200, {{"under_way", under_way_json()}, {"ended", std::move(over)}});
 }
 
 std::string FilesApi::status_json() const {
@@ -166,8 +171,8 @@ void FilesApi::add_metrics(Exposition& out) const {
       counts.false_chunks);
   add("counter", "lockstep_files_unreadable_total", "Requested chunks that could not be read.",
       counts.unreadable);
-  add("counter", "lockstep_files_lost_chunks_total", "Chunks not stored because the disk was full.",
-      counts.lost);
+  add("counter", "lockstep_files_lost_chunks_total",
+      "Times that downloads paused because the disk was full.", counts.lost);
   add("counter", "lockstep_files_dropped_sources_total",
       "Sources that were too slow, lacked the file or sent wrong data.", counts.dropped_sources);
   add("counter", "lockstep_files_finished_total", "Fetches completed.", counts.finished);

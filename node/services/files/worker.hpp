@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "net/asio.hpp"
+#include "net/driver/alarm.hpp"
 
 namespace lockstep::node {
 
@@ -30,11 +31,17 @@ class Worker {
 
   // Does `job` there and then calls `done` on `io`, where what the job threw is thrown instead.
   void give(std::function<void()> job, std::function<void()> done) {
+    given_.push_back(net::now());
     {
       const std::lock_guard lock(mutex_);
       jobs_.emplace_back(std::move(job), std::move(done));
     }
     wake_.notify_one();
+  }
+  // These two on `io` only. The jobs that are not done, and how long the oldest has been waiting.
+  [[nodiscard]] std::size_t waiting() const { return given_.size(); }
+  [[nodiscard]] Duration delay() const {
+    return given_.empty() ? Duration() : net::now() - given_.front();
   }
   // Of a long job: the node ends and nobody waits for it.
   [[nodiscard]] bool ended() {
@@ -57,7 +64,8 @@ class Worker {
       } catch (...) {
         failure = std::current_exception();
       }
-      net::asio::post(io_, [failure, then = std::move(done)] {
+      net::asio::post(io_, [this, failure, then = std::move(done)] {
+        given_.pop_front();
         if (failure) std::rethrow_exception(failure);
         then();
       });
@@ -65,6 +73,7 @@ class Worker {
   }
 
   net::asio::io_context& io_;
+  std::deque<Instant> given_;
   std::mutex mutex_;
   std::condition_variable wake_;
   std::deque<std::pair<std::function<void()>, std::function<void()>>> jobs_;

@@ -1,0 +1,66 @@
+// ChunkWriter: writes verified chunks into their partial files, on a thread of its own.
+//
+// The machine hears of a chunk only after it is written, so its windows also limit the chunks that
+// wait here. A chunk that finds no room waits until retry() succeeds.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "core/flood/types.hpp"
+#include "node/services/files/partial_file.hpp"
+#include "node/services/files/worker.hpp"
+
+namespace lockstep::node {
+
+struct Download {
+  Download(const FileStore& store, std::string title, const flood::FileId& file, std::uint64_t size)
+      : part(store, std::move(title), size), id(file) {}
+  PartialFile part;
+  const flood::FileId id;
+  // Its Begun record is durable. A file that is made earlier would be left behind by a crash.
+  bool is_logged = false;
+};
+
+class ChunkWriter {
+ public:
+  struct Arrival {
+    NodeId from;
+    std::shared_ptr<Download> download;
+    std::uint32_t number = 0;
+    std::string bytes;
+    Instant at;
+    std::string failure;  // why it could not be written; empty: it was
+  };
+
+  // `on_progress` is called when there may be something to take.
+  ChunkWriter(net::asio::io_context& io, std::function<void()> on_progress)
+      : on_progress_(std::move(on_progress)), worker_(io) {}
+
+  // Ignores a chunk that already waits.
+  void add(Arrival arrival);
+  // Writes what waited for its Begun record.
+  void resume();
+  // Also writes what found no room.
+  void retry();
+  [[nodiscard]] std::optional<Arrival> take_written();
+
+  [[nodiscard]] bool is_full() const { return is_full_; }
+  // How long the oldest chunk has been waiting.
+  [[nodiscard]] Duration delay() const;
+
+ private:
+  void start();
+
+  std::function<void()> on_progress_;
+  std::deque<std::shared_ptr<Arrival>> arrivals_;  // the first `written_` are done
+  std::size_t written_ = 0;
+  bool is_busy_ = false, is_full_ = false;
+  Worker worker_;
+};
+
+}  // namespace lockstep::node
