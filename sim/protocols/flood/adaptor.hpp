@@ -38,8 +38,10 @@ struct FloodProtocol : WithoutClients {
   using Config = FloodPlan;
   using Watch = FloodWatch;
   using DiskContents = FloodStores;
-  static constexpr HookSet hooks = {Hook::orders, Hook::disk_contents, Hook::flaw_in,
-                                    Hook::released, Hook::take_news};
+  static constexpr HookSet hooks = {Hook::orders,         Hook::disk_contents, Hook::flaw_in,
+                                    Hook::released,       Hook::take_news,     Hook::needs_room,
+                                    Hook::hears_full_disk};
+  static constexpr bool hears_full_disk = true;
 
   static FloodPlan config(const Scenario& scenario) {
     FloodPlan plan{flood_settings(scenario), flood_setup(scenario), {}};
@@ -71,6 +73,11 @@ struct FloodProtocol : WithoutClients {
   }
   static std::string flaw_in(const std::vector<flood::Record>& records) {
     return flood::flaw_in(records);
+  }
+  static bool needs_room(const flood::Message& message) { return flood::is_bulk(message); }
+  static std::optional<flood::Reply> busy(const flood::Request& request) {
+    if (!std::holds_alternative<flood::Fetch>(request)) return std::nullopt;
+    return flood::Refused{"the disk is full", true};
   }
   static const std::vector<FloodOrder>& orders(const FloodPlan& plan) { return plan.setup.orders; }
   static RoleView role(const Machine& machine) {

@@ -102,10 +102,13 @@ void FloodFiles::persists(Instant now, NodeId node, Disk& disk, const Record& re
   if (const auto* withdrawn = std::get_if<Withdrawn>(&record)) {
     disk.offered.erase(withdrawn->title);
     disk.begun.erase(withdrawn->title);
-    // Nor by a checkpoint's record that is still on its way.
+    // Nor by a record that is still on its way: a checkpoint's, or that of a cancelled fetch.
     for (Record& waiting : disk.waiting) {
       const auto* again = std::get_if<Offered>(&waiting);
-      if (again != nullptr && again->title == withdrawn->title) waiting = *withdrawn;
+      const auto* begun = std::get_if<Begun>(&waiting);
+      if ((again != nullptr && again->title == withdrawn->title) ||
+          (begun != nullptr && begun->title == withdrawn->title))
+        waiting = *withdrawn;
     }
   }
   disk.waiting.push_back(record);

@@ -231,7 +231,8 @@ ProtocolFormat flood_format() {
       .rules = {"passed on twice", "echoed", "ttl not counted down", "reach", "flood miscounted",
                 "hit without file", "hit off the way", "hit lost", "stormed through",
                 "file differs", "kept before durable", "kept twice", "index differs from disk",
-                "search unanswered", "fetch failed", "recovery", "internal check"},
+                "search unanswered", "fetch failed", "recovery", "internal check", "bytes wasted",
+                "fetch stalled"},
       .other_roles = {"peer", "away"},
       .figures = {{"searches", count, "Searches that were answered"},
                   {"searches_with_hits", count, "Searches that found at least one source"},
@@ -250,7 +251,9 @@ ProtocolFormat flood_format() {
                    "Fetch requests that were answered with the complete file"},
                   {"files_finished", count, "Files that were completed on a peer's disk"},
                   {"chunk_bytes_kept", bytes, "Total size of the fetched chunks that were written"},
-                  {"sources_dropped", count, "Source peers that a fetch stopped using"}}};
+                  {"sources_dropped", count, "Source peers that a fetch stopped using"},
+                  {"chunk_bytes_wasted", bytes,
+                   "Total size of the requested chunks that arrived and were not written"}}};
 }
 
 }  // namespace lockstep::sim

@@ -23,11 +23,15 @@ Duration farthest_hit(const Scenario& scenario, const FloodSettings& settings) {
   return longest_of(scenario.network.latency) * 2 * settings.machine.search.max_ttl;
 }
 
-// All searches in vain, and the way of a file of some chunks.
-Duration longest_fetch(const Scenario& scenario, const flood::Config& config) {
+// All searches in vain, and the way of all files, one chunk at a time.
+Duration longest_fetch(const Scenario& scenario, const FloodPlan& plan) {
+  const flood::Config& config = plan.settings.machine;
   const Duration vain = config.search.answers_within + config.transfer.retry;
+  std::int64_t messages = 64;
+  for (const FloodFile& file : plan.setup.files)
+    messages += std::int64_t{2} * flood::chunks_of(file.size);
   return vain * config.transfer.max_searches +
-         (longest_of(scenario.network.latency) + longest_of(scenario.disk.latency)) * 64;
+         (longest_of(scenario.network.latency) + longest_of(scenario.disk.latency)) * messages;
 }
 
 bool is_calm(const Scenario& scenario, const FloodSettings& settings) {
@@ -56,9 +60,10 @@ FloodWatch::FloodWatch(const Scenario& scenario, const FloodPlan& plan)
     : plan_(plan),
       queries_(bounds_of(scenario, plan.settings.machine.search)),
       news_(plan.setup, scenario.nodes),
+      traffic_(scenario, plan.settings, plan.setup),
       farthest_(farthest_hit(scenario, plan.settings)),
       search_takes_(longest_search(plan)),
-      fetch_takes_(longest_fetch(scenario, plan.settings.machine)),
+      fetch_takes_(longest_fetch(scenario, plan)),
       calm_(is_calm(scenario, plan.settings)),
       even_(calm_ && scenario.network.latency.shape == Latency::Shape::constant) {
   const auto exempt = [&](NodeId node) {
@@ -86,6 +91,7 @@ void FloodWatch::crashed(Instant, NodeId node, const Rogue&) {
 void FloodWatch::started(Instant, NodeId node, const std::vector<flood::Record>& durable) {
   queries_.started(node);
   files_.started(node, durable);
+  traffic_.started(node);
   changed_ = true;
 }
 
@@ -94,6 +100,7 @@ void FloodWatch::stepped(Instant now, NodeId node, const Rogue& machine,
   queries_.stepped(now, node, machine.peer(), event, effects);
   files_.stepped(now, node, machine.peer().index(), event, effects);
   news_.stepped(now, machine.peer(), event, effects);
+  traffic_.stepped(now, machine.peer(), event, effects, violations_);
   files_.released(now, node, machine.released());
   if (const auto* asked = std::get_if<Requested<flood::Request>>(&event))
     ask(now, machine.peer(), *asked);
@@ -133,13 +140,17 @@ void FloodWatch::ask(Instant now, const flood::Flood& peer,
 }
 
 // Where nothing disturbs them: every search is answered, and so is every fetch, at the latest when
-// all that was asked before has had its time.
+// all that was asked before has had its time. If a peer has more fetches than slots, the later ones
+// may also take turns with the earlier ones.
 void FloodWatch::judge_requests(Instant now) {
   for (const auto& [who, open] : open_) {
     const bool search = std::holds_alternative<flood::Search>(open.request);
-    const Duration searches = search_takes_ * (open.before + 2);
-    if (now - open.at <= (search ? searches : searches + fetch_takes_ * (open.queued + 1)))
-      continue;
+    const std::int64_t fetches = traffic_.fetches_of(who.first);
+    const bool takes_turns = fetches > plan_.settings.machine.transfer.max_fetches;
+    const std::int64_t before = takes_turns && !search ? load_[who.first] : open.before;
+    const Duration searches = search_takes_ * (before + 2);
+    const Duration fetch = fetch_takes_ * (takes_turns ? fetches : open.queued + 1);
+    if (now - open.at <= (search ? searches : searches + fetch)) continue;
     const char* rule = search ? "search unanswered" : "fetch failed";
     violations_.push_back({rule,
                            to_text(open.request) + " of " + to_text(open.at) + " has no answer",
@@ -202,7 +213,8 @@ bool FloodWatch::settled(const Cluster<Rogue>& cluster) const {
   return true;
 }
 
-void FloodWatch::finished(Instant now, const Cluster<Rogue>&) {
+void FloodWatch::finished(Instant now, const Cluster<Rogue>& cluster) {
+  traffic_.finished(now, cluster.machines, violations_);
   const Instant settled = now - farthest_;
   // Where latencies are long, neighbours are lost by mistake.
   const bool whole = calm_ && !seen_.contains("neighbour_lost");
@@ -235,7 +247,8 @@ void FloodWatch::add_figures(std::vector<std::pair<std::string, double>>& figure
       {"files_fetched", fetched_},
       {"files_finished", files_.finished()},
       {"chunk_bytes_kept", files_.bytes()},
-      {"sources_dropped", sources_dropped_}};
+      {"sources_dropped", sources_dropped_},
+      {"chunk_bytes_wasted", traffic_.wasted_bytes()}};
   for (const auto& [name, count] : counts) figures.emplace_back(name, static_cast<double>(count));
 }
 

@@ -16,6 +16,7 @@
 #include "sim/protocols/flood/news.hpp"
 #include "sim/protocols/flood/queries.hpp"
 #include "sim/protocols/flood/rogue.hpp"
+#include "sim/protocols/flood/traffic.hpp"
 #include "sim/world/world.hpp"
 
 namespace lockstep::sim {
@@ -58,6 +59,7 @@ class FloodWatch {
   FloodQueries queries_;
   FloodFiles files_;
   FloodNews news_;
+  FloodTraffic traffic_;
   Duration farthest_;      // a query and its hits need no longer
   Duration search_takes_;  // at most, once it is open
   Duration fetch_takes_;   // at most, where nothing disturbs it

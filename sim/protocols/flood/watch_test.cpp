@@ -3,6 +3,7 @@
 
 #include <doctest/doctest.h>
 
+#include <map>
 #include <string>
 
 #include "sim/scenario/parse.hpp"
@@ -27,6 +28,20 @@ TEST_CASE("who has a second copy under its name is not held to the rules, and th
   const Outcome twins = search_with(R"({"at": "500 ms", "twins": ["n2", "n3"]})");
   CHECK(twins.violations.empty());
   CHECK(twins.struck.size() == 1);
+}
+
+TEST_CASE("a file crosses a link on which a chunk takes longer than its timeout, at little cost") {
+  const Scenario scenario = parse_scenario("test", R"({
+    "format": 1, "title": "t", "protocol": "flood", "nodes": 2, "duration": "150 s",
+    "network": {"bandwidth": "200 kbps"},
+    "setup": {"files": [{"name": "film", "size": "2 MiB", "on": ["n1"]}],
+              "orders": [{"at": "1 s", "node": "n2", "fetch": "film"}]}})");
+  const auto fabric = make_loop_fabric(scenario);
+  const Outcome outcome = runner_of("flood")(scenario, *fabric, {});
+  CHECK(outcome.violations.empty());
+  const std::map<std::string, double> figures(outcome.figures.begin(), outcome.figures.end());
+  CHECK(figures.at("files_fetched") == 1);
+  CHECK(figures.at("chunk_bytes_wasted") <= 8 * flood::chunk_size);
 }
 
 }  // namespace

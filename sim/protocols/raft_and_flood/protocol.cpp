@@ -85,7 +85,8 @@ struct RaftAndFloodProtocol {
   static const std::vector<RaftAndFloodOrder>& orders(const Config& plan) { return plan.orders; }
   static constexpr bool hears_full_disk = RaftProtocol::hears_full_disk;
   static bool needs_room(const Alphabet::Message& message) {
-    return message.index() == 0 && RaftProtocol::needs_room(std::get<0>(message));
+    return message.index() == 0 ? RaftProtocol::needs_room(std::get<0>(message))
+                                : FloodProtocol::needs_room(std::get<1>(message));
   }
   static bool uses_second_connection(const Alphabet::Message& message) {
     return message.index() == 1;
