@@ -1,5 +1,5 @@
 # A protocol that is built as an author's project builds it.
-lockstep_protocol(ledger.cpp certify.cpp mistakes.cpp announce.cpp services.cpp conflicts.cpp sharing.cpp)
+lockstep_protocol(ledger.cpp certify.cpp mistakes.cpp announce.cpp services.cpp conflicts.cpp sharing.cpp blobs.cpp)
 target_compile_options(protocol PRIVATE -O0)
 
 set(both protocol-lockstep protocol-lockstep-serve)
@@ -10,6 +10,11 @@ lockstep_test(author.ready_made default BUILDS protocol-lockstep RUN ready_made_
 lockstep_test(author.misspelt default RUN misspelt_test.py ${CMAKE_CXX_COMPILER})
 lockstep_test(author.byzantine default BUILDS protocol-lockstep RUN byzantine_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.nodes default BUILDS ${both} RUN nodes_test.py ${CMAKE_CURRENT_BINARY_DIR})
+lockstep_test(serve.http default BUILDS lockstep-serve RUN http_test.py ${CMAKE_BINARY_DIR})
+lockstep_test(serve.python default BUILDS lockstep lockstep-serve RUN serve_test.py ${CMAKE_BINARY_DIR} Python)
+lockstep_test(serve.cpp default BUILDS ${both} RUN serve_test.py ${CMAKE_CURRENT_BINARY_DIR} Cpp)
+lockstep_test(serve.go full BUILDS lockstep lockstep-serve PACKAGES go RUN serve_test.py ${CMAKE_BINARY_DIR} Go)
+lockstep_test(serve.huge full ALONE BUILDS lockstep lockstep-serve RUN serve_test.py ${CMAKE_BINARY_DIR} Huge)
 lockstep_test(author.services default BUILDS ${both} RUN services_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.logins default BUILDS ${both} RUN logins_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.hosts default BUILDS ${both} PACKAGES hosts RUN hosts_test.py ${CMAKE_CURRENT_BINARY_DIR})
