@@ -28,8 +28,8 @@ sizes with the same costs, and `lockstep calibrate --check` runs them for real. 
 The rows of the calibrated sizes are no predictions: they show how well the model reproduces its own source.
 
 The speed of a virtual machine changes from minute to minute. The command therefore repeats the calibration and the
-checks, three times by default, and compares the means. The time of a signature check on a virtual AMD EPYC can change by
-half within a minute, so a single round can be 30 % off. Errors on a shared Xeon reach 46 %."""
+checks, three times by default, and compares the means. The time of a signature check on a virtual AMD EPYC can
+change by half within a minute, so a single round can be 30 % off. Errors on a shared Xeon reach 46 %."""
 SCENARIO = "scenarios/pbft/signature_costs.json"
 ON_REQUEST = "runs real processes on two cores for about eleven minutes"
 FIGURES = ()
