@@ -481,9 +481,9 @@ const std::vector<Key> table{
     whole_key("files.max_sources", 1, 64, of_transfer(&flood::TransferConfig::max_sources),
               "Maximum number of sources from which one file is fetched at a time"),
     whole_key("files.window", 1, 64, of_transfer(&flood::TransferConfig::window),
-              "Maximum number of 64 KiB chunks requested from one source at a time"),
+              "Maximum number of 64 KiB chunks of a file in flight from one source"),
     time_key("files.chunk_timeout", of_transfer(&flood::TransferConfig::chunk_timeout),
-             "Time after which a chunk is requested from another source"),
+             "Shortest silence of a source after which its chunks are requested again"),
 };
 }  // namespace
 
