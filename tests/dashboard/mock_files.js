@@ -61,6 +61,7 @@ class Shares {
     else if (pathname === '/v1/search') this.search(one, searchParams.get('words'), reply);
     else if (pathname === '/v1/files/index' && method === 'POST') reply(200, {outcome: 'done', files: one.files.length, added: ['more.txt'], removed: [], skipped: [{name: 'link', reason: 'it is a link'}], hashed_bytes: 0});
     else if (fetched && method === 'POST') this.order(one, decodeURIComponent(fetched[1]), reply);
+    else if (fetched && method === 'DELETE') this.cancel(one, decodeURIComponent(fetched[1]), reply);
     else return false;
     return true;
   }
@@ -69,6 +70,10 @@ class Shares {
     const sources = this.living().flatMap((other) => other.files.filter((file) => file.name.includes(text)).map((file) => ({node: other.node.id, ...file, file: 'f00d', here: other === one})));
     this.end(one.node.id, query, sources.length);
     reply(200, {sources});
+  }
+  cancel(one, name, reply) {
+    this.finish(one.node.id, name, 'cancelled', 'it was cancelled');
+    reply(200, {outcome: 'done', name});
   }
   order(one, name, reply) {
     if (name.startsWith('many')) return reply(409, {outcome: 'refused', reason: 'as many files are on their way as may be'});

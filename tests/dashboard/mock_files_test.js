@@ -49,6 +49,8 @@ async function showsFiles(browser) {
   await page.getByRole('button', {name: 'Fetch field notes.pdf'}).click();
   await becomes(page, 'a fetch begins', outcomeSays, 'It is on its way to node 1');
   await becomes(page, 'and shows among the transfers', () => document.getElementById('transfers').textContent.includes('node 1: field notes.pdf'));
+  await page.getByRole('button', {name: 'Cancel field notes.pdf'}).click();
+  await becomes(page, 'a fetch is cancelled', transferSays, 'node 1: field notes.pdfcancelled after 310 ms');
   await page.getByRole('button', {name: 'Fetch many notes.pdf'}).click();
   await becomes(page, 'a refusal is said', outcomeSays, 'Refused, nothing happened: as many files are on their way as may be');
   await page.click('#index-button');

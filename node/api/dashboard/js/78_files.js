@@ -7,7 +7,7 @@ function bytes(n) {
   return `${Math.round(n)} B`;
 }
 // Of another member's file, as that member tells it.
-const fetchWords = {queued: 'waits for its turn', searching: 'searching for a source', waiting: 'waits for a source to be found again', finishing: 'complete, being renamed'};
+const fetchWords = {queued: 'waits for its turn', searching: 'searching for a source', waiting: 'waits for a source or a free slot', finishing: 'complete, being renamed'};
 
 function filesVerdict(now) {
   const fresh = sharers().filter((m) => m.files.fresh(now));
@@ -26,6 +26,7 @@ function filesNotes(now) {
     const alone = fresh.filter((other) => other !== m && !m.files.status.neighbours.some((one) => one.node === other.id)).map((other) => other.id);
     if (holds('unlinked ' + m.id, alone.length > 0, now)) notes.push(`Node ${m.id} does not have ${nodes(alone)} as ${verb(alone, 'a neighbour', 'neighbours')}.`);
     if (!m.files.status.room) notes.push(`The disk of node ${m.id} is full: it takes no files.`);
+    else if (m.files.status.problem) notes.push(`Node ${m.id}: ${m.files.status.problem}.`);
   }
   const without = inOrder().filter((m) => m.fresh(now) && m.status.files === false);
   if (without.length > 0) notes.push(`${capital(nodes(idsOf(without)))} ${verb(without, 'shares', 'share')} no files.`);
@@ -60,11 +61,13 @@ function drawTransfers(all, now) {
   const over = all.flatMap((m) => m.files.ended.slice(0, 8).map((one, i) => ({m, one, key: `${m.id} ${one.name} ended ${m.files.ended.length - i}`}))).slice(0, 16);
   byId('no-transfers').hidden = under.length + over.length > 0;
   list(byId('transfers'), [...under, ...over], ({key}) => key,
-    ({key}) => make('li', {}, make('b'), make('span', {class: 'age note'}), ...(busyKeys.has(key) ? [make('div', {class: 'bar', role: 'img'}, make('div', {class: 'committed'}))] : []), make('p', {class: 'numbers'})),
+    ({m, one, key}) => make('li', {}, make('b'), make('span', {class: 'age note'}), ...(busyKeys.has(key) ? [make('div', {class: 'bar', role: 'img'}, make('div', {class: 'committed'}))] : []), make('p', {class: 'numbers'}),
+      ...(busyKeys.has(key) && m === home ? [cancelButton(one.name)] : [])),
     (item, {m, one, key}) => {
       say(item.children[0], `node ${m.id}: ${one.name}`);
       say(item.children[1], filesAge(m, now));
       if (busyKeys.has(key)) drawUnderWay(item, one);
+      else if (one.outcome === 'cancelled') say(item.lastChild, `cancelled after ${span(one.seconds * 1000)}`);
       else say(item.lastChild, one.outcome === 'done' ? `came in ${span(one.seconds * 1000)}, ${bytes(one.size)}` : `given up after ${span(one.seconds * 1000)}: ${one.reason}`);
       put(item, 'class', `${m.files.fresh(now) ? '' : 'stale '}${busyKeys.has(key) ? 'unknown' : one.outcome === 'done' ? 'done' : 'refused'}`);
     });
@@ -76,7 +79,7 @@ function drawUnderWay(item, {state, size, here, chunks, chunks_here: got, source
   const from = sources.length > 0 ? `from ${nodes(sources)}` : '';
   const words = [state === 'fetching' ? from : fetchWords[state] + (vain > 0 ? ` (${vain} unsuccessful searches)` : ''),
     chunks > 0 ? `${whole(got)} of ${whole(chunks)} chunks, ${bytes(here)} of ${bytes(size)}` : '', rate > 0 ? `${bytes(rate)}/s` : ''];
-  say(item.lastChild, words.filter(Boolean).join(' · '));
+  say(item.children[3], words.filter(Boolean).join(' · '));
 }
 
 function drawSearches(now) {

@@ -1,4 +1,4 @@
-// What a reader can do with the shared files: search, fetch to the node of this page, and have its folder read again.
+// What a reader can do with the shared files: search, fetch to the node of this page, cancel such a fetch, and have its folder read again.
 
 // The parsed answer of the node of this page, or nothing, and `line` says why.
 async function askFiles(line, path, method) {
@@ -38,6 +38,14 @@ async function fetchFile(name) {
   const line = addOutcome(`Fetch ${name}`, byId('find-outcomes'));
   const answer = await askFiles(line, `/v1/files/${encodeURIComponent(name)}/fetch`, 'POST');
   if (answer) tell(line, 'done', answer.outcome === 'done' ? 'It is here' : `It is on its way to node ${home.id}`);
+}
+function cancelButton(name) {
+  const button = make('button', {type: 'button', 'aria-label': `Cancel ${name}`}, 'Cancel');
+  button.addEventListener('click', async () => {
+    const line = addOutcome(`Cancel ${name}`, byId('find-outcomes'));
+    if (await askFiles(line, `/v1/files/${encodeURIComponent(name)}/fetch`, 'DELETE')) tell(line, 'done', 'The fetch is cancelled, and its partial file is deleted');
+  });
+  return button;
 }
 async function indexFiles() {
   const line = addOutcome('Rescan the shared directory', byId('find-outcomes'));
