@@ -121,10 +121,11 @@ FilesDriver::Outcome FilesDriver::take_outcome(const std::string& name) {
 std::string FilesDriver::problem() const {
   const std::string& folder = file_store_.folder();
   if (!is_started_) return "unfinished downloads are being checked; try again later";
-  if (is_out_of_room()) return "the disk is full; free some space for " + folder;
   const bool sync_hangs = !is_moving_ && worker_.delay() > stalled_after * 3;
-  if (sync_hangs || reader_.delay() > stalled_after || writer_.delay() > stalled_after)
+  if (sync_hangs || reader_.delay() > stalled_after ||
+      (writer_.delay() > stalled_after && !is_out_of_room()))
     return "the disk does not respond; check the disk of " + folder;
+  if (is_out_of_room()) return "the disk is full; free some space for " + folder;
   if (!folder_) return "the shared directory " + folder + " cannot be opened; create or mount it";
   return {};
 }
