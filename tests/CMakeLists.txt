@@ -265,6 +265,7 @@ foreach(script backup election fencing file_network files groups guests members 
   cluster_test(node.${script} default node/${script}_test.py)
 endforeach()
 cluster_test(node.slow_link default node/slow_link_test.py)
+cluster_test(node.downloads default node/downloads_test.py)
 cluster_test(node.reshape default node/reshape_test.py)
 cluster_test(node.group_outages full node/group_outages_test.py)
 cluster_test(node.redundancy default node/redundancy_test.py)
