@@ -46,6 +46,8 @@ class LamportClock {
     asked_ = LamportTime(time_.value() + ahead_);
     return asked_;
   }
+  // A further bound, although none is due.
+  LamportTime renew() { return ++asked_; }
   // It is durable. Bounds become durable in their order.
   void reserved(LamportTime bound) { durable_ = std::max(durable_, bound); }
   [[nodiscard]] LamportTime bound() const { return asked_; }  // the latest to be written

@@ -35,8 +35,16 @@ struct Config {
   // for so long; 0: never. Under a roster that names folders only.
   std::uint64_t keep_bytes = 0;
   Duration keep_for;
+
+  // On their way to one node, counted as in log.hpp; the last entry may exceed it, > 0.
+  std::uint64_t max_bytes_in_flight = 4 * 1024 * 1024;
   friend bool operator==(const Config&, const Config&) = default;
 };
+
+// After so long without a message, a node counts as away.
+[[nodiscard]] constexpr Duration silence_timeout(const Config& config) {
+  return config.election.heartbeat_timeout + config.sync * 8;
+}
 
 // What each node knows of what each other one holds is in its memory.
 inline constexpr std::uint32_t most_members = 100;
@@ -50,7 +58,7 @@ inline constexpr std::uint32_t most_members = 100;
   if (config.patience <= Duration(0)) return "patience must be above 0; try \"10 s\"";
   if (config.block < 2) return "block must be at least 2";
   if (config.max_text_bytes == 0 || config.max_waiting == 0 || config.max_entries == 0 ||
-      config.max_bytes == 0 || config.max_in_flight == 0)
+      config.max_bytes == 0 || config.max_in_flight == 0 || config.max_bytes_in_flight == 0)
     return "every limit must be above 0, or nothing is ever sent";
   return {};
 }

@@ -1,15 +1,15 @@
-// Copies: everybody gets what it does not hold, and asks where it does not come.
+// Copies that arrive, and the reports of what a node holds. See also sending.cpp and asking.cpp.
 #include <algorithm>
 
 #include "core/lamport/lamport.hpp"
 
 namespace lockstep::lamport {
 
-void Lamport::hear(NodeId from, const Holding& holding) {
+void Lamport::hear(Instant now, NodeId from, const Holding& holding) {
   if (roster_.names_folders()) return;  // whose folder holds that is not said
   has_heard_ = true;
-  peers_.heard(from, holding);
-  heard(from, {holding.time, holding.stamped}, holding.asks);
+  peers_.heard(from, holding, false);
+  heard(now, from, {holding.time, holding.stamped}, holding.asks);
 }
 
 // Who has gone on to a later roster has handed over what it held: what it takes after that must not
@@ -17,30 +17,34 @@ void Lamport::hear(NodeId from, const Holding& holding) {
 void Lamport::hear(Instant now, NodeId from, const MemberHolding& holding) {
   if (holding.roster > roster_.number) return;
   has_heard_ = true;
-  peers_.heard(from, holding);
+  peers_.heard(from, holding, false);
   peers_[from].heard = now;
-  heard(from, holding.stream == nobody ? Promise() : Promise{holding.time, holding.stamped},
+  heard(now, from, holding.stream == nobody ? Promise() : Promise{holding.time, holding.stamped},
         holding.asks);
 }
 
-void Lamport::heard(NodeId from, Promise promise, bool asks) {
+void Lamport::heard(Instant now, NodeId from, Promise promise, bool asks) {
   if (std::holds_alternative<Multicast>(mode_)) {
     pass(peers_[from].stream, promise.time, promise.count);
   } else if (leads()) {
     commit();
   }
-  if (asks) copy_to(from, nobody);
+  note_report(now, from, asks);
 }
 
-void Lamport::take(NodeId from, const MemberCopies& copies, Out& out) {
+void Lamport::take(Turn turn, NodeId from, const MemberCopies& copies) {
   if (!roster_.names_folders() || !holds_copies()) return;
   if (std::holds_alternative<Multicast>(mode_) && copies.roster != roster_.number) return;
-  pass_over(copies.dropped);
-  take(from, copies.time, copies.entries, out);
+  for (const auto& [stream, upto] : copies.dropped)
+    to_pass_[stream] = std::max(to_pass_[stream], upto);
+  pass_over();
+  take(turn, from, copies.time, copies.entries);
 }
 
-void Lamport::take(NodeId from, LamportTime told, const std::vector<Entry>& entries, Out& out) {
+void Lamport::take(Turn turn, NodeId from, LamportTime told, const std::vector<Entry>& entries) {
   peers_[from].owed = true;
+  if (entries.empty()) return answer_probe(from);
+  if (from == source_) source_heard_ = turn.now;
   for (const Entry& entry : entries) {
     if (!fits(told, entry)) continue;
     const NodeId stream = entry.stamp.node;
@@ -50,18 +54,17 @@ void Lamport::take(NodeId from, LamportTime told, const std::vector<Entry>& entr
     if (entry.stamp < std::max(highest_arrived_, log_.highest())) ++out_of_order_;
     if (is_late(entry) && !is_caught_up_on(from, entry)) {
       ++violations_;
-      out.emplace_back(Notify<Notice>{CausalityViolation{entry.stamp, log_.highest()}});
+      turn.out.emplace_back(Notify<Notice>{CausalityViolation{entry.stamp, log_.highest()}});
     }
     if (entry.number == log_.last(stream).next()) {
       if (entry.stamp > last_stamp(stream)) accept(entry);
       unpark(stream);
+      peers_[from].owed_upto = RecordSeq(last_record_.value() + records_.size());
       continue;
     }
     if (parked_.size() < config_.max_in_flight) parked_.emplace(place, entry);
-    if (asked_) continue;
-    asked_ = true;
-    say_holding(from, true);
-    out.emplace_back(Notify<Notice>{AskedForGap{from}});
+    // A request would keep a former source sending.
+    if (source_ == nobody || from == source_ || is_sent_by_owner(turn.now, stream)) ask(turn, from);
   }
 }
 
@@ -111,49 +114,21 @@ Stamp Lamport::last_stamp(NodeId stream) const {
 // Says what this node holds, to those that send to it or wait for its clock, and asks for what it
 // lacks.
 void Lamport::tick(Turn turn) {
-  const NodeId asked = whom_to_ask();
-  if (asked != nobody) turn.out.emplace_back(Notify<Notice>{AskedForGap{asked}});
+  review_standing(turn);
+  ask_for_gaps(turn);
   const bool all = leads() || std::holds_alternative<Multicast>(mode_);
   for (const NodeId peer : others_) {
     if (leads() && rank_of(peer) == nobody) send(peer, Election{{}, bully::Heartbeat{}});
-    if (all || peer == leader() || peer == asked || peers_[peer].owed)
-      say_holding(peer, peer == asked);
+    if (all || peer == leader() || peers_[peer].owed) say_holding(peer, false);
   }
-  last_at_tick_ = log_.accepted();
-  asked_ = false;
+  durable_at_tick_ = log_.durable();
   retry_waiting(turn);
   turn.out.emplace_back(SetTimer<Timer>{Timer::sync, ++epoch_, turn.now + config_.sync});
 }
 
-// Somebody that said it holds more. A leader asks at once, since nobody sends to it unasked; others
-// where nothing has come since the last tick: of each stream by itself, since what was lost of one
-// may be its last, while the others go on for ever.
-NodeId Lamport::whom_to_ask() {
-  if (!holds_copies()) return nobody;
-  const Counts here = log_.accepted();
-  const Counts& before = leads() ? here : last_at_tick_;
-  if (std::holds_alternative<Replicated>(mode_) && !leads()) {
-    const auto stands = [&](const auto& parked) {
-      const NodeId stream = parked.first.first;
-      return count_of(here, stream) == count_of(before, stream);
-    };
-    const bool behind = leader() != nobody && (peers_.ahead(leader(), here, before) ||
-                                               std::any_of(parked_.begin(), parked_.end(), stands));
-    return behind ? leader() : nobody;
-  }
-  // In turn, from the one after the last.
-  const auto first = static_cast<std::size_t>(
-      std::upper_bound(others_.begin(), others_.end(), asked_last_) - others_.begin());
-  for (std::size_t i = 0; i < others_.size(); ++i) {
-    const NodeId peer = others_[(first + i) % others_.size()];
-    if (peers_.ahead(peer, here, before)) return asked_last_ = peer;
-  }
-  return nobody;
-}
-
 void Lamport::say_holding(NodeId to, bool asks) {
   if (!is_bound()) return;  // everybody is told when it is
-  peers_[to].owed = false;
+  peers_[to].owed = last_durable_ < peers_[to].owed_upto;
   if (roster_.names_folders())
     return send(to, MemberHolding{{}, roster_.number, folder_, stream_, log_.durable(), {}, asks});
   Holding holding;
@@ -161,30 +136,6 @@ void Lamport::say_holding(NodeId to, bool asks) {
     holding.numbers.push_back(log_.durable(node));
   holding.asks = asks;
   send(to, std::move(holding));
-}
-
-// A leader sends on whatever it holds; in multicast everybody sends what it stamped itself.
-void Lamport::pump() {
-  const bool multicast = std::holds_alternative<Multicast>(mode_);
-  if (multicast ? stream_ == nobody : !leads()) return;
-  for (const NodeId peer : others_) copy_to(peer, multicast ? stream_ : nobody);
-}
-
-void Lamport::copy_to(NodeId peer, NodeId only) {
-  const bool named = roster_.names_folders();
-  if (named && std::holds_alternative<Multicast>(mode_)) {
-    const bool takes_them =
-        peers_[peer].brought && is_among(roster_.voters, {peer, peers_[peer].folder});
-    if (!votes() || !takes_them) return;
-  }
-  for (Counts dropped = peers_.pass_over_dropped(peer, log_);; dropped.clear()) {
-    std::vector<Entry> entries = peers_.next(peer, log_, only, limits());
-    if (entries.empty() && dropped.empty()) return;
-    if (named)
-      send(peer, MemberCopies{{}, roster_.number, dropped, std::move(entries)});
-    else
-      send(peer, Copies{{}, std::move(entries)});
-  }
 }
 
 }  // namespace lockstep::lamport

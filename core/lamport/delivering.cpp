@@ -43,7 +43,8 @@ void Lamport::deliver(Out& out) {
     }
     return true;
   };
-  while (!multicast.unshown.empty()) {
+  // After a restart the whole log waits here. Later steps deliver the rest.
+  for (std::uint32_t left = most_in_a_step; left > 0 && !multicast.unshown.empty(); --left) {
     const auto next = multicast.unshown.begin();
     const Place place{next->first.node, next->second};
     if (next->first.time > passed || !everybody_holds(place)) return;

@@ -14,7 +14,6 @@ bool Lamport::is_needed(const Entry& entry) const {
 }
 
 void Lamport::drop_oldest(Instant now) {
-  constexpr std::uint32_t most_in_a_step = 4096;
   std::uint32_t dropped = 0;
   const auto drop = [&](const Entry& entry) {
     if (dropped == most_in_a_step || is_needed(entry)) return false;
@@ -35,19 +34,23 @@ void Lamport::drop_oldest(Instant now) {
   if (retention_.date(now, log_.durable()) || dropped > 0) due_ = std::max(due_, Due::summary);
 }
 
-// A stream has no gap, so what is here of it goes as well. Not while any of that is being written
-// or waited for: it is asked for again.
-void Lamport::pass_over(const Counts& dropped) {
-  for (const auto& [stream, upto] : dropped) {
+// A stream has no gap, so what is here of it goes as well, in several steps if that is much. Not
+// while any of it is being written or waited for.
+void Lamport::pass_over() {
+  for (const auto& [stream, upto] : std::exchange(to_pass_, {})) {
+    if (stream == stream_ || upto <= log_.last(stream)) continue;
+    const Number slice(log_.dropped(stream).value() + most_in_a_step);
+    const Number next = slice < log_.last(stream) ? slice : upto;
     const auto awaited = pending_.lower_bound({stream, Number()});
-    if (stream == stream_ || upto <= log_.last(stream) ||
-        log_.durable(stream) < log_.last(stream) ||
-        (awaited != pending_.end() && awaited->first.first == stream))
-      continue;
-    if (auto* multicast = std::get_if<Multicast>(&mode_))
-      std::erase_if(multicast->unshown,
-                    [of = stream](const auto& one) { return one.first.node == of; });
-    log_.drop(stream, upto);
+    const bool is_busy = log_.durable(stream) < log_.last(stream) ||
+                         (awaited != pending_.end() && awaited->first.first == stream);
+    if (is_busy || next < upto) to_pass_[stream] = upto;
+    if (is_busy) continue;
+    if (auto* multicast = std::get_if<Multicast>(&mode_)) {
+      for (Number gone = log_.dropped(stream); gone < std::min(next, log_.last(stream));)
+        multicast->unshown.erase(log_.at(stream, ++gone).stamp);
+    }
+    log_.drop(stream, next);
     due_ = Due::binding;
     unpark(stream);
   }

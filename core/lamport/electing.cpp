@@ -14,19 +14,33 @@ void Lamport::rank(Turn turn) {
   std::vector<NodeId> ranks;
   for (const Seat& voter : roster_.voters) ranks.push_back(voter.node);
   replicated.heard = is_peer(leader()) ? leader() : nobody;
-  if (ranks == replicated.ranks && votes() == replicated.bully.has_value()) return;
+  if (!votes() || ranks.size() == 1) fitness_.stand(turn.now);
+  const bool stands = votes() && !fitness_.stands_aside();
+  if (ranks == replicated.ranks && stands == replicated.bully.has_value()) return;
   replicated.ranks = std::move(ranks);
   replicated.bully.reset();
-  if (!votes()) return;
+  if (stands) join_election(turn, config_.election.start_with_highest);
+}
+
+void Lamport::join_election(Turn turn, bool start_with_highest) {
+  auto& replicated = std::get<Replicated>(mode_);
+  bully::Config config = config_.election;
+  config.start_with_highest = start_with_highest;
   replicated.bully.emplace(rank_of(self_), static_cast<std::uint32_t>(replicated.ranks.size()),
-                           config_.election, 0);
+                           config, 0);
+  replicated.in_office = turn.now;
   elect(turn, lockstep::Started<Nothing>{});
 }
 
 void Lamport::hear(Turn turn, NodeId from, const bully::Message& word) {
   auto* replicated = std::get_if<Replicated>(&mode_);
-  if (replicated == nullptr || replicated->bully)
-    return elect(turn, Received<bully::Message>{rank_of(from), word});
+  if (replicated == nullptr) return;
+  if (fitness_.stands_aside()) return hear_aside(turn, from, word);
+  // A member that does not hear the coordinator must not unsettle those that do.
+  if (std::holds_alternative<bully::Election>(word) && replicated->bully && from < self_ &&
+      fitness_.claims(turn.now, replicated->coordinator(), config_.election.heartbeat_timeout / 2))
+    return send(from, Election{{}, bully::Answer{}});
+  if (replicated->bully) return elect(turn, Received<bully::Message>{rank_of(from), word});
   if (std::holds_alternative<bully::Heartbeat>(word) &&
       std::exchange(replicated->heard, from) != from && !is_appointed())
     follow(turn);
@@ -77,7 +91,8 @@ void Lamport::appoint(Turn turn, NodeId nominee) {
   if (replicated == nullptr) return;
   const NodeId before = leader();
   replicated->nominee = nominee;
-  replicated->appointed = rank_of(nominee) == nobody ? nobody : nominee;
+  const bool declines = nominee == self_ && !may_lead(turn.now);
+  replicated->appointed = declines || rank_of(nominee) == nobody ? nobody : nominee;
   if (leader() == before) return;
   const auto notify = [&](bully::Notice notice) { turn.out.emplace_back(Notify<Notice>{notice}); };
   if (leads()) {
@@ -104,27 +119,29 @@ void Lamport::took_office(Turn turn) {
   auto& replicated = std::get<Replicated>(mode_);
   peers_.forget();
   for (const NodeId peer : others_) say_holding(peer, false);
-  auto waiting = std::move(replicated.waiting);
-  replicated.waiting.clear();
-  for (const auto& [origin, post] : waiting) stamp({nobody, post.id, origin}, post.text, turn.out);
+  for (const auto& [origin, post] : replicated.waiting.take_all())
+    stamp({nobody, post.id, origin}, post.text, turn.out);
   commit();
 }
 
 // Whoever posted here waits for the next leader; other nodes ask that one themselves.
-void Lamport::follow(Turn turn) {
+void Lamport::take_back_posts(Instant now) {
   auto& replicated = std::get<Replicated>(mode_);
   for (const auto& [place, askers] : pending_) {
     for (const Asker& asker : askers) {
       if (asker.node != nobody) continue;
-      const std::string& text = log_.at(place.first, place.second).text;
-      replicated.waiting[asker.origin] = {asker.id, text, turn.now, {}};
+      replicated.waiting.add(now, asker.id, asker.origin, log_.at(place.first, place.second).text);
     }
   }
   pending_.clear();
   askers_ = 0;
+}
+
+void Lamport::follow(Turn turn) {
+  take_back_posts(turn.now);
   peers_[leader()].known = false;  // it may bring along what it stamped before it went away
   say_holding(leader(), false);
-  for (auto& [origin, post] : replicated.waiting) forward(origin, post, turn.now);
+  std::get<Replicated>(mode_).waiting.restart();
 }
 
 }  // namespace lockstep::lamport

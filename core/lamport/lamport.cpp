@@ -47,9 +47,13 @@ NodeId Lamport::leader() const {
   const auto* replicated = std::get_if<Replicated>(&mode_);
   if (replicated == nullptr) return nobody;
   if (replicated->appointed != nobody) return replicated->appointed;
-  if (!replicated->bully) return replicated->heard;
-  const NodeId rank = replicated->bully->coordinator();
-  return rank == nobody ? nobody : replicated->ranks[rank.value() - 1];
+  return replicated->coordinator();
+}
+
+NodeId Lamport::Replicated::coordinator() const {
+  if (!bully) return heard;
+  const NodeId rank = bully->coordinator();
+  return rank == nobody ? nobody : ranks[rank.value() - 1];
 }
 
 bool Lamport::is_appointed() const {
@@ -82,7 +86,10 @@ void Lamport::step(Instant now, const Event<Alphabet>& event, Out& out) {
             clock_.tick();
             persisted(turn, e.upto);
           },
-          [](const Sampled&) {},
+          [&](const Sampled& e) {
+            clock_.tick();
+            fitness_.set_full(e.vitals.disk_full);
+          },
       },
       event);
   finish(turn);
@@ -121,15 +128,16 @@ void Lamport::receive(Turn turn, NodeId from, const Message& message) {
                    if (leads() && e.text.size() <= config_.max_text_bytes)
                      stamp({from, RequestId{}, e.origin}, e.text, turn.out);
                  },
-                 [&](const Acknowledged& e) { acknowledged(e); },
+                 [&](const Acknowledged& e) { acknowledged(turn.now, e); },
                  [&](const Copies& e) {
-                   if (!roster_.names_folders()) take(from, e.time, e.entries, turn.out);
+                   if (!roster_.names_folders()) take(turn, from, e.time, e.entries);
                  },
-                 [&](const Holding& e) { hear(from, e); },
-                 [&](const MemberCopies& e) { take(from, e, turn.out); },
+                 [&](const Holding& e) { hear(turn.now, from, e); },
+                 [&](const MemberCopies& e) { take(turn, from, e); },
                  [&](const MemberHolding& e) { hear(turn.now, from, e); },
              },
              message);
+  note_contact(turn.now, from, message);
 }
 
 void Lamport::request(Turn turn, RequestId id, const Request& request) {
@@ -164,6 +172,7 @@ void Lamport::request(Turn turn, RequestId id, const Request& request) {
 void Lamport::persisted(Turn turn, RecordSeq upto) {
   const bool was_bound = is_bound();
   last_durable_ = std::max(last_durable_, upto);
+  fitness_.persisted(turn.now, config_, upto);
   bool others = false;
   while (!written_.empty() && written_.front().record <= upto) {
     const Written done = written_.front();
@@ -196,16 +205,22 @@ void Lamport::settle(Place place, Out& out) {
 }
 
 void Lamport::finish(Turn turn) {
+  if (!to_pass_.empty()) pass_over();
   if (roster_.names_folders()) join();
   if (std::holds_alternative<Multicast>(mode_)) deliver(turn.out);
-  pump();
+  if (clock_.may_tell()) {  // or the windows would count what has not left
+    pump(turn.now);
+    forward(turn.now);
+  }
   if (roster_.names_folders() && retention_.is_limited()) drop_oldest(turn.now);
-  if (!roster_.voters.empty()) write(turn.out);
+  if (!roster_.voters.empty()) write(turn);
   tell(turn.out);
 }
 
-void Lamport::write(Out& out) {
-  const auto reserved = clock_.reserve();
+void Lamport::write(Turn turn) {
+  auto reserved = clock_.reserve();
+  if (!reserved && fitness_.stands_aside() && fitness_.wants_trial_write() && written_.empty())
+    reserved = clock_.renew();
   // Before the entries, which may be of the stream that it names or follow those passed over.
   if (due_ != Due::nothing)
     records_.insert(records_.begin(),
@@ -213,17 +228,20 @@ void Lamport::write(Out& out) {
   // First, so that nothing is stamped later than the clock that is written.
   if (reserved) records_.insert(records_.begin(), ClockBound{*reserved});
   if (records_.empty()) return;
+  std::uint64_t bytes = 0;
   for (const Record& record : records_) {
     ++last_record_;
     const std::uint64_t obsolete = retention_.written(record);
     if (const auto* entry = std::get_if<Entry>(&record)) {
       written_.push_back({last_record_, LamportTime{}, {entry->stamp.node, entry->number}});
+      bytes += Log::entry_bytes + entry->text.size();
     } else {
       written_.push_back({last_record_, clock_.bound(), {}, obsolete});
     }
   }
   if (std::exchange(due_, Due::nothing) == Due::binding) binding_ = last_record_;
-  out.emplace_back(Persist<Record>{std::move(records_)});
+  fitness_.wrote(turn.now, last_record_, bytes);
+  turn.out.emplace_back(Persist<Record>{std::move(records_)});
   records_.clear();
 }
 

@@ -12,6 +12,7 @@
 // at a time do no harm but that a message may be stamped twice; the smaller stamp stays.
 // So a leader may as well be appointed (Appoint), at each node by itself: nothing is lost whoever
 // is, and a node's posts go on while its leader lives, takes itself for that and has a majority.
+// A member with a bad disk or without a majority gives way, and does not stand (fitness.hpp).
 //
 // Multicast: the node that takes a post stamps it, and everybody shows it once every member holds
 // it and every clock has passed its stamp. What is shown is final, and nothing is shown while a
@@ -38,6 +39,8 @@
 #include "core/lamport/alphabet.hpp"
 #include "core/lamport/clock.hpp"
 #include "core/lamport/config.hpp"
+#include "core/lamport/fitness.hpp"
+#include "core/lamport/forwarding.hpp"
 #include "core/lamport/log.hpp"
 #include "core/lamport/peers.hpp"
 #include "core/lamport/retention.hpp"
@@ -77,6 +80,10 @@ class Lamport {
   [[nodiscard]] bool leads() const { return leader() == self_; }
   [[nodiscard]] bool is_appointed() const;    // leader() is, and was not elected
   [[nodiscard]] std::size_t waiting() const;  // posts without an answer
+  // Why this voter takes no part in the election.
+  [[nodiscard]] Obstacle obstacle() const { return fitness_.obstacle(); }
+  // Its disk is neither full nor stalled. Otherwise it declines to be appointed.
+  [[nodiscard]] bool may_lead(Instant now) const { return disk_obstacle(now) == Obstacle::none; }
   // Entries that arrived before what stands before them.
   [[nodiscard]] std::size_t parked() const { return parked_.size(); }
   // Since the start: see CausalityViolation; and all entries that came into the log behind a later
@@ -89,6 +96,9 @@ class Lamport {
   friend bool operator==(const Lamport&, const Lamport&);
 
  private:
+  // Entries that one step delivers or drops.
+  static constexpr std::uint32_t most_in_a_step = 4096;
+
   using Place = std::pair<NodeId, Number>;
   struct Turn {
     Instant now;
@@ -101,22 +111,19 @@ class Lamport {
     Origin origin;
     friend bool operator==(const Asker&, const Asker&) = default;
   };
-  // A post on its way to a leader.
-  struct Waiting {
-    RequestId id;
-    std::string text;
-    Instant since;
-    Instant forwarded;
-    friend bool operator==(const Waiting&, const Waiting&) = default;
-  };
   struct Replicated {
     std::optional<bully::Bully> bully;  // knows the nodes by their places, from 1, in …
     std::vector<NodeId> ranks;          // … this list of the voters
-    NodeId heard;                       // leads, for a node that is none of them and has no Bully
+    NodeId heard;                       // leads, for a node that has no Bully
     NodeId nominee;                     // of the latest Appoint
     NodeId appointed;                   // the nominee while it is a voter, else nobody
-    std::map<Origin, Waiting> waiting;  // empty while leading
+    Forwarding waiting;                 // empty while leading
     Counts committed;                   // held by a majority
+    Instant in_office;                  // the elected leader has been that since then
+    [[nodiscard]] NodeId coordinator() const;  // whatever is appointed
+    [[nodiscard]] bool coordinates() const {
+      return bully && bully->role() == bully::RoleName::coordinator;
+    }
     friend bool operator==(const Replicated&, const Replicated&) = default;
   };
   // At `time` a node had stamped `count` messages.
@@ -147,7 +154,7 @@ class Lamport {
   void persisted(Turn turn, RecordSeq upto);
   void settle(Place place, Out& out);
   void finish(Turn turn);
-  void write(Out& out);
+  void write(Turn turn);
   void tell(Out& out);
 
   // members.cpp
@@ -163,26 +170,38 @@ class Lamport {
 
   // dropping.cpp
   void drop_oldest(Instant now);
-  void pass_over(const Counts& dropped);
+  void pass_over();
   [[nodiscard]] bool is_needed(const Entry& entry) const;
 
   // electing.cpp
   void rank(Turn turn);
+  void join_election(Turn turn, bool start_with_highest);
   void hear(Turn turn, NodeId from, const bully::Message& word);
   [[nodiscard]] NodeId rank_of(NodeId node) const;
   void elect(Turn turn, const Event<bully::Alphabet>& event);
   void appoint(Turn turn, NodeId nominee);
   void change_leader(Turn turn, NodeId before);
   void took_office(Turn turn);
+  void take_back_posts(Instant now);
   void follow(Turn turn);
+
+  // standing.cpp
+  [[nodiscard]] Obstacle disk_obstacle(Instant now) const;
+  void note_contact(Instant now, NodeId from, const Message& message);
+  void probe(Instant now);
+  void answer_probe(NodeId from);
+  void review_standing(Turn turn);
+  void step_aside(Turn turn, Obstacle obstacle);
+  void consider_return(Turn turn);
+  void hear_aside(Turn turn, NodeId from, const bully::Message& word);
 
   // posting.cpp
   void post(Turn turn, RequestId id, const Post& post);
   void wait(Turn turn, RequestId id, const Post& post);
-  void forward(const Origin& origin, Waiting& waiting, Instant now);
+  void forward(Instant now);
   void stamp(const Asker& asker, const std::string& text, Out& out);
   void acknowledge(const Asker& asker, Stamp stamp);
-  void acknowledged(const Acknowledged& message);
+  void acknowledged(Instant now, const Acknowledged& message);
   void commit();
   [[nodiscard]] Number held_by_majority(const Seats& of, NodeId stream) const;
   void answer_upto(NodeId stream, Number number);
@@ -190,11 +209,11 @@ class Lamport {
   void read(RequestId id, const Read& read);
 
   // copying.cpp
-  void hear(NodeId from, const Holding& holding);
+  void hear(Instant now, NodeId from, const Holding& holding);
   void hear(Instant now, NodeId from, const MemberHolding& holding);
-  void heard(NodeId from, Promise promise, bool asks);
-  void take(NodeId from, const MemberCopies& copies, Out& out);
-  void take(NodeId from, LamportTime told, const std::vector<Entry>& entries, Out& out);
+  void heard(Instant now, NodeId from, Promise promise, bool asks);
+  void take(Turn turn, NodeId from, const MemberCopies& copies);
+  void take(Turn turn, NodeId from, LamportTime told, const std::vector<Entry>& entries);
   [[nodiscard]] bool fits(LamportTime told, const Entry& entry) const;
   [[nodiscard]] bool is_late(const Entry& entry) const;
   [[nodiscard]] bool is_caught_up_on(NodeId from, const Entry& entry) const;
@@ -202,10 +221,23 @@ class Lamport {
   void unpark(NodeId stream);
   [[nodiscard]] Stamp last_stamp(NodeId stream) const;
   void tick(Turn turn);
-  [[nodiscard]] NodeId whom_to_ask();
   void say_holding(NodeId to, bool asks);
-  void pump();
-  void copy_to(NodeId peer, NodeId only);
+
+  // sending.cpp
+  void note_report(Instant now, NodeId from, bool asks);
+  void pump(Instant now);
+  [[nodiscard]] bool takes_copies(NodeId node) const;
+  [[nodiscard]] bool is_sent_by_owner(Instant now, NodeId stream) const;
+  std::uint64_t copy_to(Instant now, NodeId node, NodeId stream, std::uint64_t sent);
+  void send_copies(NodeId to, Counts dropped, std::vector<Entry> entries);
+
+  // asking.cpp
+  [[nodiscard]] bool has_spoken(Instant now, NodeId node) const;
+  [[nodiscard]] bool is_stuck(NodeId stream) const;
+  void ask(Turn turn, NodeId node);
+  void ask_for_gaps(Turn turn);
+  [[nodiscard]] bool is_awaited(Instant now, NodeId node) const;
+  void choose_source(Instant now);
 
   // delivering.cpp
   void pass(NodeId node, LamportTime time, Number count);
@@ -224,9 +256,6 @@ class Lamport {
   }
   // The roster, the stream and what was passed over are durable: others may hear of them.
   [[nodiscard]] bool is_bound() const { return due_ != Due::binding && binding_ <= last_durable_; }
-  [[nodiscard]] Limits limits() const {
-    return {config_.max_entries, config_.max_bytes, config_.max_in_flight};
-  }
   void send(NodeId to, Message message) {
     said_.emplace_back(Send<Message>{to, std::move(message)});
   }
@@ -251,9 +280,12 @@ class Lamport {
   std::map<Place, Entry> parked_;                // arrived before what stands before them
   Stamp highest_arrived_;
   std::uint64_t violations_ = 0, sorted_in_ = 0, out_of_order_ = 0;
-  NodeId asked_last_;       // for a gap
-  bool asked_ = false;      // since the last tick
-  Counts last_at_tick_;
+  Fitness fitness_;
+  NodeId source_;         // of what nobody sends unasked
+  Instant source_heard_;  // when it was chosen, or last sent copies
+  std::uint32_t source_changes_ = 0;
+  Counts durable_at_tick_;
+  Counts to_pass_;  // dropped by a source, and not yet passed over here
   TimerEpoch epoch_;                  // of the latest sync timer
   RecordSeq last_record_;             // asked to be persisted
   std::deque<Written> written_;       // of these, what is not durable

@@ -160,11 +160,11 @@ TEST_CASE("what was lost of one stream is asked for although the others go on") 
     return askers;
   };
   rig.hold(n2, numbers(0, 1, 0));
-  for (std::uint64_t number = 1; number <= 3; ++number) {
+  for (std::uint64_t number = 1; number <= 4; ++number) {
     rig.from(n3, Copies{LamportTime(100), {entry(10 + number, n3, number, number)}});
     rig.persist();
     rig.tick();
-    CHECK(asked() == std::vector{n2});
+    CHECK(asked() == (number == 3 ? std::vector<NodeId>{} : std::vector{n2}));  // ever more seldom
   }
   rig.from(n2, Copies{LamportTime(100), {entry(9, n2, 1, 9)}});
   rig.persist();
@@ -260,6 +260,19 @@ TEST_CASE("multicast: a clock counts once what was stamped before it is here") {
   CHECK(rig.machine.log().order().begin()->first == theirs.stamp);
 }
 
+TEST_CASE("multicast: after a restart a long log is delivered in several steps") {
+  constexpr std::uint64_t count = 10'000;
+  std::vector<Record> records{ClockBound{LamportTime(count)}};
+  for (std::uint64_t i = 1; i <= count; ++i) records.emplace_back(entry(i, n1, i, i));
+  Rig rig(n1, Mode::multicast, records);
+  rig.hold(n2, numbers(count, 0, 0), LamportTime(count));
+  rig.hold(n3, numbers(count, 0, 0), LamportTime(count));
+  CHECK(rig.machine.log().order().size() == 4096);
+  rig.tick();
+  rig.tick();
+  CHECK(rig.machine.log().order().size() == count);
+}
+
 TEST_CASE("of messages only a heartbeat is worthless later") {
   CHECK(is_worthless_later(Election{{}, bully::Heartbeat{}}));
   CHECK_FALSE(is_worthless_later(Election{{}, bully::Coordinator{}}));
@@ -277,6 +290,7 @@ TEST_CASE("a configuration that could not work is refused") {
   CHECK(refused([](Config& c) { c.patience = Duration(0); }));
   CHECK(refused([](Config& c) { c.block = 1; }));
   CHECK(refused([](Config& c) { c.max_entries = 0; }));
+  CHECK(refused([](Config& c) { c.max_bytes_in_flight = 0; }));
   CHECK(refused([](Config& c) { c.election.heartbeat = Duration(0); }));
 }
 

@@ -57,6 +57,7 @@ void Lamport::go_by(Turn turn, const Roster& roster) {
   }
   multicast->flushed = false;
   parked_.clear();
+  to_pass_.clear();
 }
 
 // A newcomer stamps once it has heard the clocks of those who were there.

@@ -129,6 +129,14 @@ using Message =
          std::holds_alternative<Forward>(message);
 }
 
+// Elections and reports may overtake these.
+[[nodiscard]] inline bool is_bulk(const Message& message) {
+  if (const auto* copies = std::get_if<Copies>(&message)) return !copies->entries.empty();
+  if (const auto* copies = std::get_if<MemberCopies>(&message))
+    return !copies->entries.empty() || !copies->dropped.empty();
+  return std::holds_alternative<Forward>(message);
+}
+
 // The next one says it again.
 [[nodiscard]] inline bool is_worthless_later(const Message& message) {
   const auto* election = std::get_if<Election>(&message);

@@ -3,6 +3,7 @@
 // and the world do beyond that is tested there.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <functional>
 #include <map>
@@ -25,6 +26,10 @@ class MiniNetwork {
   std::function<bool(NodeId, NodeId)> cut = [](NodeId, NodeId) { return false; };
   std::map<Origin, Stamp> posted;  // what clients were told is safe
   std::vector<std::pair<NodeId, Notice>> notices;
+  std::map<NodeId, Duration> slow_disks;  // in place of `disk`
+  std::int64_t bytes_a_second = 0;        // of texts, which wait for each link in turn; 0: no limit
+  std::size_t text_bytes = 0;             // of a post, at least
+  std::map<NodeId, std::uint64_t> texts_to;  // copies and forwarded posts that were sent
 
   MiniNetwork(std::uint32_t count, Config config, std::uint64_t seed)
       : config_(config), random_(seed), nodes_(count) {}
@@ -42,10 +47,15 @@ class MiniNetwork {
     for (NodeId id(1); id <= highest(); ++id) start(id);
   }
   void crash(NodeId id) { at(id).machine.reset(); }
+  void fill_disk(NodeId id, bool is_full) {
+    at(id).is_full = is_full;
+    give(id, Sampled{{.disk_latency = {}, .disk_full = is_full}});
+  }
 
   Origin post(NodeId id, std::uint64_t sequence, LamportTime time = {}) {
     const Origin origin{ClientId(1), Sequence(sequence)};
-    const std::string text = "m" + std::to_string(sequence);
+    std::string text = "m" + std::to_string(sequence);
+    text.resize(std::max(text.size(), text_bytes), 'x');
     give(id, Requested<Request>{RequestId(sequence), Post{time, origin, text}});
     return origin;
   }
@@ -89,6 +99,8 @@ class MiniNetwork {
     std::vector<Record> durable;
     std::vector<std::pair<RecordSeq, Record>> unsynced;
     RecordSeq issued;
+    bool is_full = false;
+    Instant disk_done;
   };
   struct Item {
     NodeId to;
@@ -108,7 +120,8 @@ class MiniNetwork {
     }
   }
   void give(NodeId id, const Event<Alphabet>& event) {
-    if (!alive(id)) return;
+    const auto* received = std::get_if<Received<Message>>(&event);
+    if (!alive(id) || (at(id).is_full && received && needs_room(received->message))) return;
     Lamport::Out effects;
     at(id).machine->step(now_, event, effects);
     for (const auto& effect : effects) perform(id, effect);
@@ -116,6 +129,7 @@ class MiniNetwork {
   void own(NodeId id, Instant when, Event<Alphabet> event) {
     push(when, {id, true, at(id).incarnation, std::move(event)});
   }
+  Instant transmit(NodeId from, const Send<Message>& sent);  // returns when it has left
   void perform(NodeId id, const Effect<Alphabet>& effect);
   void push(Instant when, Item item) { queue_.emplace(std::pair(when, next_++), std::move(item)); }
 
@@ -124,6 +138,7 @@ class MiniNetwork {
   Instant now_;
   std::uint64_t next_ = 0;
   std::vector<Node> nodes_;
+  std::map<std::pair<NodeId, NodeId>, Instant> link_free_;
   std::map<std::pair<Instant, std::uint64_t>, Item> queue_;
 };
 

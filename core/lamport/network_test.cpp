@@ -41,7 +41,7 @@ TEST_CASE("replicated: without a majority a post waits, and then it is acknowled
   MiniNetwork network(3, config_of(Mode::replicated), 1);
   network.start(NodeId(2));
   network.run_for(seconds(2));
-  CHECK(network.machine(NodeId(2)).leads());
+  CHECK(network.machine(NodeId(2)).obstacle() == Obstacle::no_majority);
   network.post(NodeId(2), 1);
   network.run_for(seconds(2));
   CHECK(network.posted.empty());
@@ -69,7 +69,7 @@ TEST_CASE("replicated: two leaders in a partition merge into one order, and a po
   network.run_for(seconds(1));
   const auto minority = [](NodeId node) { return node >= NodeId(4); };
   network.cut = [&](NodeId a, NodeId b) { return minority(a) != minority(b); };
-  network.run_for(seconds(2));
+  network.run_for(seconds(1));
   CHECK(network.machine(NodeId(5)).leads());
   CHECK(network.machine(NodeId(3)).leads());
   for (std::uint64_t i = 1; i <= 20; ++i) {

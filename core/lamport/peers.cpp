@@ -6,11 +6,11 @@ namespace lockstep::lamport {
 
 namespace {
 
-void note_held(Peers::Peer& peer, NodeId stream, Number number, bool asks) {
+void note_held(Peers::Peer& peer, NodeId stream, Number number, bool asks, bool resends) {
   Number& held = peer.held[stream];
   Number& sent = peer.sent[stream];
   held = asks ? number : std::max(held, number);
-  sent = asks ? held : std::max(sent, held);
+  sent = asks && resends ? held : std::max(sent, held);
 }
 
 }  // namespace
@@ -22,24 +22,28 @@ void Peers::go_by(const Roster& roster) {
   roster_ = roster.number;
 }
 
-void Peers::heard(NodeId node, const Holding& holding) {
+void Peers::heard(NodeId node, const Holding& holding, bool resends) {
   Peer& peer = (*this)[node];
   peer.known = true;
   peer.stream = node;
+  const bool asks = holding.asks && holding.time >= peer.reported;
+  peer.reported = std::max(peer.reported, holding.time);
   for (const auto& [stream, its] : peers_) {
     if (stream.value() <= holding.numbers.size())
-      note_held(peer, stream, holding.numbers[stream.value() - 1], holding.asks);
+      note_held(peer, stream, holding.numbers[stream.value() - 1], asks, resends);
   }
 }
 
-void Peers::heard(NodeId node, const MemberHolding& holding) {
+void Peers::heard(NodeId node, const MemberHolding& holding, bool resends) {
   Peer& peer = (*this)[node];
   if (peer.folder != holding.folder) peer = {};
   peer.known = true;
   peer.folder = holding.folder;
   peer.stream = std::max(peer.stream, holding.stream);
-  if (holding.asks) peer.sent = peer.held;  // also of streams that it has nothing of
-  for (const auto& [stream, number] : holding.held) note_held(peer, stream, number, holding.asks);
+  const bool asks = holding.asks && holding.time >= peer.reported;
+  peer.reported = std::max(peer.reported, holding.time);
+  if (asks && resends) peer.sent = peer.held;  // also of streams that it has nothing of
+  for (const auto& [stream, number] : holding.held) note_held(peer, stream, number, asks, resends);
   if (!peer.brought && holding.roster == roster_) peer.brought = holding.held;
 }
 
@@ -57,6 +61,7 @@ void Peers::forget() {
   for (auto& [node, peer] : peers_) {
     peer.known = false;
     peer.sent = peer.held;
+    peer.window = {};
   }
 }
 
@@ -73,6 +78,7 @@ std::vector<Entry> Peers::next(NodeId node, const Log& log, NodeId only, Limits 
     Number& sent = peer.sent[stream];
     for (; room > 0 && sent < durable; --room) {
       const Entry& entry = log.at(stream, sent.next());
+      if (bytes + entries.size() * Log::entry_bytes >= limits.window) return entries;
       bytes += entry.text.size();
       if (bytes > limits.bytes && !entries.empty()) return entries;
       entries.push_back(entry);

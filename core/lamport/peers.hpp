@@ -7,6 +7,7 @@
 
 #include "core/lamport/log.hpp"
 #include "core/lamport/messages.hpp"
+#include "core/lamport/window.hpp"
 
 namespace lockstep::lamport {
 
@@ -15,6 +16,7 @@ struct Limits {
   std::uint32_t entries;
   std::uint32_t bytes;  // of texts; the first one may be longer
   std::uint32_t in_flight;
+  std::uint64_t window = UINT64_MAX;  // bytes, as the log counts them; the last entry may exceed it
 };
 
 class Peers {
@@ -28,6 +30,13 @@ class Peers {
     std::optional<Counts> brought;  // what it first said to hold under this node's roster
     std::optional<Instant> heard;   // latest
     bool owed = false;              // it sent copies, and is told when they are durable
+    RecordSeq owed_upto = {};       // the record of the last of those copies
+    LamportTime reported = {};      // the time of its newest report
+    Window window = {};             // of the copies for it
+    std::optional<Instant> spoke = {};         // its latest message of any kind
+    std::optional<Instant> asked = {};         // its latest request for a gap
+    std::optional<Instant> next_request = {};  // the earliest time at which to ask it again
+    std::uint32_t requests = 0;                // to it, without progress
     friend bool operator==(const Peer&, const Peer&) = default;
   };
 
@@ -39,9 +48,9 @@ class Peers {
   [[nodiscard]] const Peer& operator[](NodeId node) const { return *peers_.find(node); }
 
   // What the node said it holds. Nothing is sent to a node before. An older word that comes late
-  // takes nothing back, unless it asks.
-  void heard(NodeId peer, const Holding& holding);
-  void heard(NodeId peer, const MemberHolding& holding);
+  // takes nothing back. If the newest one asks and `resends` is set, nothing counts as under way.
+  void heard(NodeId peer, const Holding& holding, bool resends = true);
+  void heard(NodeId peer, const MemberHolding& holding, bool resends = true);
   // Nobody is known, nothing is under way: for a node that begins to send to others.
   void forget();
 

@@ -15,17 +15,14 @@ void Lamport::post(Turn turn, RequestId id, const Post& post) {
 
 void Lamport::wait(Turn turn, RequestId id, const Post& post) {
   auto& waiting = std::get<Replicated>(mode_).waiting;
-  if (waiting.size() >= config_.max_waiting && !waiting.contains(post.origin))
-    return answer(id, Busy{{}, post.origin.sequence});
-  Waiting& next = waiting[post.origin];
-  next = {id, post.text, turn.now, {}};
-  forward(post.origin, next, turn.now);
+  if (!waiting.has_room(post.origin, config_)) return answer(id, Busy{{}, post.origin.sequence});
+  waiting.add(turn.now, id, post.origin, post.text);
 }
 
-void Lamport::forward(const Origin& origin, Waiting& waiting, Instant now) {
-  if (leader() == nobody) return;
-  waiting.forwarded = now;
-  send(leader(), Forward{{}, origin, waiting.text});
+void Lamport::forward(Instant now) {
+  auto* replicated = std::get_if<Replicated>(&mode_);
+  if (replicated == nullptr || replicated->waiting.size() == 0 || !is_peer(leader())) return;
+  for (Forward& post : replicated->waiting.next(now, config_)) send(leader(), std::move(post));
 }
 
 // A message that was stamped before keeps its stamp.
@@ -62,13 +59,11 @@ void Lamport::acknowledge(const Asker& asker, Stamp stamp) {
   }
 }
 
-void Lamport::acknowledged(const Acknowledged& message) {
+void Lamport::acknowledged(Instant now, const Acknowledged& message) {
   auto* replicated = std::get_if<Replicated>(&mode_);
   if (replicated == nullptr) return;
-  const auto found = replicated->waiting.find(message.origin);
-  if (found == replicated->waiting.end()) return;
-  answer(found->second.id, Posted{{}, message.origin.sequence, message.stamp});
-  replicated->waiting.erase(found);
+  if (const auto id = replicated->waiting.acknowledge(now, config_, message.origin))
+    answer(*id, Posted{{}, message.origin.sequence, message.stamp});
 }
 
 Number Lamport::held_by_majority(const Seats& of, NodeId stream) const {
@@ -113,17 +108,9 @@ void Lamport::answer_upto(NodeId stream, Number number) {
 void Lamport::retry_waiting(Turn turn) {
   auto* replicated = std::get_if<Replicated>(&mode_);
   if (replicated == nullptr) return;
-  auto& waiting = replicated->waiting;
-  for (auto next = waiting.begin(); next != waiting.end();) {
-    auto& [origin, post] = *next;
-    if (turn.now - post.since >= config_.patience) {
-      answer(post.id, Overdue{{}, origin.sequence});
-      next = waiting.erase(next);
-      continue;
-    }
-    if (turn.now - post.forwarded >= config_.sync * 4) forward(origin, post, turn.now);
-    ++next;
-  }
+  for (const auto& [origin, id] : replicated->waiting.expire(turn.now, config_))
+    answer(id, Overdue{{}, origin.sequence});
+  if (leader() != nobody) replicated->waiting.resend_overdue(turn.now, config_);
 }
 
 void Lamport::read(RequestId id, const Read& read) {

@@ -2,7 +2,7 @@
 """The message log of lockstepd from outside: messages_test.py BUILD_FOLDER.
 
 Three members: posts at each of them, one order at all of them, retries, refusals, a leader that is killed under load, everybody killed
-and restarted, a member alone; then the same in multicast, where everybody must be there.
+and restarted, a member alone; then the same in multicast, where everybody must be there. Also backlogs, and leaders that cannot write.
 """
 
 import base64
@@ -10,6 +10,7 @@ import json
 import os
 import pathlib
 import random
+import resource
 import shutil
 import socket
 import subprocess
@@ -19,7 +20,7 @@ import threading
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
-from cluster import Cluster, Ctl, environment, until  # noqa: E402
+from cluster import TOKEN, Cluster, Ctl, environment, until  # noqa: E402
 from node_test import ask, check, report  # noqa: E402
 
 # Nodes share few cores with the test: who waits for one is not to be taken for dead.
@@ -223,16 +224,17 @@ def check_all_restarted(cluster):
 
 
 def check_alone(cluster):
-    """The last one has no majority: a post waits, is unknown, and comes into the log once the others are back."""
-    leader = settle(cluster, "before one is alone")
-    alone = leader % 3 + 1
+    """The leader loses its majority: a post waits and is unknown, and the next one is refused."""
+    alone = leader = settle(cluster, "before one is alone")
     for node in [n for n in list(cluster.processes) if n != alone]:
         cluster.kill(node)
-    check(until(lambda: lamport(cluster, alone).get("leader") == alone), "who is alone leads")
     name = f"{random.getrandbits(63) | 1}.1"
     answer = post(cluster, alone, b"alone", name, timeout=20)
     check(answer.status == 504 and answer.json() == {"outcome": "unknown", "reason": "timed_out"},
           "without a majority nothing is done", answer)
+    check(until(lambda: lamport(cluster, alone).get("stands_aside") == "no_majority"), "the leader steps down", lamport(cluster, alone))
+    answer = post(cluster, alone, b"refused")
+    check(answer.status == 503 and answer.json()["reason"] == "no_leader", "and refuses posts at once", answer)
     for node in cluster.api:
         if node not in cluster.processes:
             cluster.start(node)
@@ -373,6 +375,50 @@ def check_multicast(program, folder):
         check(post(cluster, 1, b"while one is away", "1.2").status == 200, "then the same message is done")
 
 
+def check_backlog(cluster, away):
+    """A member misses 18 MB. The highest one leads when it returns, and has to collect them."""
+    count, others = 300, [n for n in cluster.api if n != away]
+    cluster.kill(away)
+    for number in range(1, count + 1):
+        check(until(lambda: post(cluster, 2, b"x" * 60_000, f"{away}.{number}").status == 200), "a large post is done")
+    total = lamport(cluster, 2)["log"]["messages"]
+    check(until(lambda: all(lamport(cluster, n)["log"]["messages"] >= total for n in others)), "the others hold the backlog")
+    total = lamport(cluster, 2)["log"]["messages"]
+    before = sum(lamport(cluster, n)["sent"] for n in others)
+    cluster.start(away)
+    check(until(lambda: lamport(cluster, away).get("log", {}).get("messages") == total), f"{away} catches up", lamport(cluster, away))
+    copies = sum(lamport(cluster, n)["sent"] for n in others) - before
+    check(copies <= count * 2, f"{away} gets about one copy of each message", copies)
+
+
+def check_gives_way(cluster, reason, begin, end):
+    check(until(lambda: leader_of(cluster) == 3), f"3 leads before {reason}", lamport(cluster, 3))
+    begin()
+    check(until(lambda: post(cluster, 1, b"m").status == 200 and lamport(cluster, 1)["leader"] == 2), f"2 takes over: {reason}")
+    check(until(lambda: lamport(cluster, 3).get("stands_aside") == reason), "3 says why", lamport(cluster, 3))
+    end()
+
+
+def check_strain(program, folder):
+    segment = 8 << 20
+    flags = ["--messages.mode", "replicated", "--wal.segment_bytes", str(segment)]
+    with Cluster(program, folder, words=lambda node: flags) as cluster:
+        def fault(**what):
+            answer = ask(cluster.api[3], "POST", "/v1/admin/faults", json.dumps(what), {"Authorization": f"Bearer {TOKEN}"})
+            check(answer.status == 200, "a fault is set", answer)
+
+        def fill_disk():
+            resource.prlimit(cluster.processes[3].pid, resource.RLIMIT_FSIZE, (segment - 4096, resource.RLIM_INFINITY))
+            check(until(lambda: ask(cluster.api[1], "PUT", "/v1/kv/k?forward=1", b"v" * 500_000) and not lamport(cluster, 3)["room"]),
+                  "the disk fills up")
+        check(until(lambda: ask(cluster.api[1], "GET", "/v1/members").json().get("cluster_id")), "the cluster is bootstrapped")
+        check_backlog(cluster, 1)
+        check_backlog(cluster, 3)
+        check_gives_way(cluster, "no_majority", lambda: [fault(peer=n, direction="in", cut=True) for n in (1, 2)], lambda: fault(clear=True))
+        check_gives_way(cluster, "slow_disk", lambda: fault(disk_delay_ms=2500), lambda: fault(disk_delay_ms=0))
+        check_gives_way(cluster, "full_disk", fill_disk, lambda: None)
+
+
 def check_without(program, folder):
     cluster = Cluster(program, folder, words=lambda node: ["--messages.mode", "replicated", "--messages.answer_timeout", "20 s",
                                                            "--messages.coordinator_timeout", "30 s"])
@@ -410,7 +456,7 @@ def main():
     program = str(build / "lockstepd")
     with tempfile.TemporaryDirectory(prefix="lockstep-messages-") as name:
         folder = pathlib.Path(name)
-        for part in ("replicated", "multicast", "without", "ready"):
+        for part in ("replicated", "multicast", "strain", "without", "ready"):
             (folder / part).mkdir()
         with Cluster(program, folder / "replicated", words=lambda n: words("replicated", "--log.level", "debug" if n == 2 else "info")(n)) as cluster:
             check_posts(cluster)
@@ -425,6 +471,7 @@ def main():
             check_ctl(build, cluster)
             check_damaged(program, cluster)
         check_multicast(program, folder / "multicast")
+        check_strain(program, folder / "strain")
         check_without(program, folder / "without")
         check_ready(program, folder / "ready")
     return report()

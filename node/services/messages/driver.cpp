@@ -49,8 +49,53 @@ void MessagesDriver::start() {
   started_ = true;
 }
 
+bool MessagesDriver::deliver(NodeId from, std::string_view bytes) {
+  auto message = wire::decode<lamport::Message>(bytes);
+  if (!message) return false;
+  // A leader that is heard is not to be taken for dead because a disk is full.
+  if (is_full() && lamport::needs_room(*message)) return true;
+  if (!lamport::is_bulk(*message) || (has_room() && deferred_.empty())) {
+    receive(from, std::move(*message));
+  } else if (deferred_bytes_ < config_.messages.machine.max_bytes_in_flight * 4) {
+    deferred_.push_back({from, std::move(*message), bytes.size()});
+    deferred_bytes_ += bytes.size();
+  }
+  return true;
+}
+
+void MessagesDriver::deliver_deferred() {
+  for (std::size_t bytes = 0; !deferred_.empty() && bytes < lamport::Window::step_bytes;) {
+    if (!has_room() && !is_full()) return;
+    Deferred next = std::move(deferred_.front());
+    deferred_.pop_front();
+    deferred_bytes_ -= next.bytes;
+    bytes += next.bytes;
+    if (has_room()) receive(next.from, std::move(next.message));
+  }
+}
+
+void MessagesDriver::log_obstacle() {
+  using lamport::Obstacle;
+  const Obstacle obstacle = machine().obstacle();
+  if (obstacle == Obstacle::probation || std::exchange(obstacle_, obstacle) == obstacle) return;
+  if (obstacle == Obstacle::none) return log_.info("can lead the message log again");
+  log_.warning(obstacle == Obstacle::no_majority
+                   ? "cannot lead the message log, because no majority answers; check the other "
+                     "members and the network in both directions"
+               : obstacle == Obstacle::full_disk
+                   ? "cannot lead the message log, because the disk is full; free some space"
+                   : "cannot lead the message log, because a write is overdue; check the disk");
+  if (reporter_)
+    reporter_("messages_stands_aside",
+              fmt::format("messages_stands_aside{{reason={}}}", name_of(obstacle)));
+}
+
 void MessagesDriver::end_of_burst(Duration sync) {
   synced(sync);
+  if (const bool full = is_full(); started_ && std::exchange(reported_full_, full) != full)
+    report_disk(full);
+  deliver_deferred();
+  log_obstacle();
   store_.release_oldest(machine().obsolete());
   if (machine().obsolete() == 0) return;
   const lamport::Entry* const oldest = machine().log().oldest();

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <optional>
@@ -38,6 +39,8 @@ class MessagesDriver final : public ServiceDriver<lamport::Lamport> {
                  net::MachineLog& store, net::Log& log, Carry carry);
 
   void start();
+  // False: that is no message of this machine. What has to be written waits for the next segment.
+  bool deliver(NodeId from, std::string_view bytes);
   void end_of_burst(Duration sync);
 
   // Of each message that is shown.
@@ -58,16 +61,23 @@ class MessagesDriver final : public ServiceDriver<lamport::Lamport> {
 
  private:
   void written(const lamport::Record& record) override;
-  // A leader that is heard is not to be taken for dead because a disk is full.
-  [[nodiscard]] bool fills_disk(const lamport::Message& message) const override {
-    return lamport::needs_room(message);
-  }
+  void deliver_deferred();
+  void log_obstacle();
   void hear(const bully::Notice& notice);
   void note_shown(lamport::Stamp stamp);
 
   const Config& config_;
   net::Log& log_;
   std::vector<lamport::Record> recovered_;
+  struct Deferred {
+    NodeId from;
+    lamport::Message message;
+    std::size_t bytes = 0;
+  };
+  std::deque<Deferred> deferred_;
+  std::size_t deferred_bytes_ = 0;
+  bool reported_full_ = false;
+  lamport::Obstacle obstacle_ = lamport::Obstacle::none;  // as last logged
   std::set<lamport::Stamp> late_;
   std::map<NodeId, Timeline> shown_;  // by stream, of Lamport times
   Counts counts_;

@@ -128,7 +128,7 @@ TEST_CASE("what arrives after one with a later stamp is remembered as that") {
   CHECK(host.machine().violations() == 1);
 }
 
-TEST_CASE("without room messages are lost, and a leader is still heard") {
+TEST_CASE("without room no message is taken, and a leader is still heard") {
   Desk desk;
   net::SharedLog store(net::real_files(), desk.options(64 * 1024), desk.log);
   MessagesDriver host = desk.host(store);

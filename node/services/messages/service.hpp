@@ -21,6 +21,7 @@ class MessagesService final : public Service {
   [[nodiscard]] std::uint64_t kept_bytes() const { return host_.machine().log().bytes(); }
   // See lamport::Appoint. REQUIRES: start() was called.
   void appoint(std::optional<NodeId> member) { host_.order(lamport::Appoint{member}); }
+  [[nodiscard]] bool may_lead() const { return host_.machine().may_lead(host_.now()); }
   // Appointed or elected. Nothing: none is known, or multicast.
   [[nodiscard]] std::optional<NodeId> leader() const;
 

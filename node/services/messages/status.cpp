@@ -33,6 +33,8 @@ std::string MessagesApi::status_json() {
        {"role", machine.role()},
        {"leader", id_or_null(machine.leader())},
        {"appointed", machine.is_appointed()},
+       {"stands_aside",
+        machine.obstacle() == lamport::Obstacle::none ? Json() : Json(name_of(machine.obstacle()))},
        {"clock", machine.time().value()},
        {"room", !host_.is_full()},
        {"log",

@@ -37,7 +37,8 @@ std::vector<Obstacle> LamportProtocol::obstacles() const {
       {"block", config_.block != usual.block},
       {"max_waiting", config_.max_waiting != usual.max_waiting},
       {"max_entries", config_.max_entries != usual.max_entries},
-      {"max_in_flight", config_.max_in_flight != usual.max_in_flight}};
+      {"max_in_flight", config_.max_in_flight != usual.max_in_flight},
+      {"max_bytes_in_flight", config_.max_bytes_in_flight != usual.max_bytes_in_flight}};
   for (const auto& [key, is] : changed) {
     if (is) found.push_back({std::string("config.") + key, "lockstepd has no such key"});
   }
@@ -110,6 +111,10 @@ sim::FieldOf LamportProtocol::fields() const {
 bool LamportProtocol::agreed(const std::vector<sim::EndpointSet>& groups) const {
   if (config_.mode == lamport::Mode::multicast) return true;
   return std::all_of(groups.begin(), groups.end(), [&](const sim::EndpointSet& group) {
+    const auto has_no_leader = [&](std::uint32_t n) { return members_[n].leader == 0; };
+    if (group.size() <= members_.size() / 2 &&
+        std::all_of(group.begin(), group.end(), has_no_leader))
+      return true;
     return std::any_of(group.begin(), group.end(), [&](std::uint32_t leader) {
       return std::all_of(group.begin(), group.end(),
                          [&](std::uint32_t n) { return members_[n].leader == leader + 1; });
