@@ -3,8 +3,11 @@
 
 #include <algorithm>
 
+#include "core/lamport/fitness.hpp"
 #include "sim/protocols/lamport/format.hpp"
+#include "sim/protocols/lamport/strain.hpp"
 #include "sim/scenario/fault_estimates.hpp"
+#include "sim/scenario/fault_spec.hpp"
 #include "sim/world/random_faults/draw_members.hpp"
 #include "sim/world/random_faults/sketch.hpp"
 #include "sim/world/rosters.hpp"
@@ -36,8 +39,10 @@ void draw_limits(Sketch& sketch, Json& config) {
   if (dice.one_in(2)) config["block"] = dice.pick({2, 5, 64});
   if (dice.one_in(2)) config["sync"] = dice.span(milliseconds(5), milliseconds(200));
   if (dice.one_in(2)) config["max_entries"] = dice.pick({1, 2, 8});
+  if (dice.one_in(4)) config["max_bytes_in_flight"] = dice.pick({"32 KiB", "256 KiB"});
   if (sketch.owes) return;  // what is missing comes in few windows
   if (dice.one_in(3)) config["max_in_flight"] = dice.pick({1, 2, 16});
+  if (dice.one_in(4)) config["max_bytes_in_flight"] = dice.pick({"1 B", "300 B", "4 KiB"});
   if (dice.one_in(4)) config["max_waiting"] = dice.pick({1, 4});
   if (dice.one_in(4)) config["patience"] = dice.span(milliseconds(50), seconds(2));
 }
@@ -93,7 +98,7 @@ void draw_lost_stream(Sketch& sketch) {
   sketch.calm = sketch.calm + sketch.stage.beat * 16;
 }
 
-void draw_lamport_workload(Sketch& sketch) {
+Json draw_light_load(Sketch& sketch) {
   Dice& dice = sketch.dice;
   const Duration beat = sketch.stage.beat;
   Json load = Json::object();
@@ -120,7 +125,18 @@ void draw_lamport_workload(Sketch& sketch) {
     load["attempt_timeout"] = to_text(attempt);
     load["backoff"] = to_text(beat / 20) + ".." + to_text(beat / 2);
   }
+  return load;
+}
+
+void draw_lamport_workload(Sketch& sketch) {
+  Dice& dice = sketch.dice;
+  const Json load = dice.one_in(10) ? draw_lamport_backlog(sketch) : draw_light_load(sketch);
   sketch.scenario["workload"] = load;
+  // With a damaged disk or a list of members, no further node may be lost.
+  const Json config = sketch.scenario.value("config", Json::object());
+  const bool may_lose_more = sketch.stage.nodes >= 3 && !sketch.scenario.contains("budget") &&
+                             !config.contains("members") && !config.contains("mode");
+  if (sketch.owes && may_lose_more && dice.one_in(3)) draw_lamport_lasting_fault(sketch);
 }
 
 // Bully counts on those that are up to answer, so nobody is silent.
@@ -140,6 +156,15 @@ bool log_goes_on(const Scenario& scenario, std::size_t lost) {
   return majority_goes_on(scenario, lost);
 }
 
+// One-way links are survived if every disk works and no node picks the messages that it sends. A
+// leader could otherwise be answered by a majority that stores nothing.
+bool survives_one_way(const Scenario& scenario, const Harms& harms) {
+  return !harms.bad_disks &&
+         std::none_of(scenario.faults.begin(), scenario.faults.end(), [](const Fault& fault) {
+           return spec_of(fault.action).corrupts == Corrupts::word;
+         });
+}
+
 // A word of a clock that has run ahead waits for the disk.
 std::optional<Duration> owes_lamport(const Scenario& scenario, const Harms& harms) {
   const lamport::Config config = lamport_settings(scenario);
@@ -147,17 +172,24 @@ std::optional<Duration> owes_lamport(const Scenario& scenario, const Harms& harm
   const Duration way = longest_message(scenario, false) + longest_of(scenario.disk.latency);
   const bool late_copies = scenario.network.duplicate_by > Duration(0);
   const auto clients = clients_need(scenario, harms);
-  if (late_copies || harms.one_way || !clients || !rosters_go_on(scenario, harms))
-    return std::nullopt;
+  const auto backlog = time_for_backlog(scenario, config, harms, way);
+  if (late_copies || !clients || !backlog || !rosters_go_on(scenario, harms)) return std::nullopt;
+  if (harms.one_way && !survives_one_way(scenario, harms)) return std::nullopt;
   // Clients go on asking those who are no members.
   const std::int64_t rounds = roster_settings(scenario).members == 0 ? 1 : 3;
-  const Duration copying = (config.sync * 20 + way * 20 + *clients) * rounds + harms.late;
+  const Duration copying =
+      (config.sync * 20 + way * 20 + *clients) * rounds + harms.late + *backlog;
   if (config.mode == lamport::Mode::multicast) return copying;
   const bool quick = way * 2 < bully.answer_timeout &&
                      bully.answer_timeout + way * 2 < bully.coordinator_timeout &&
                      bully.heartbeat + way * 2 < bully.heartbeat_timeout;
   if (!quick) return std::nullopt;
-  return (bully.heartbeat_timeout + bully.answer_timeout + bully.coordinator_timeout) * 2 + copying;
+  const Duration election =
+      bully.heartbeat_timeout + bully.answer_timeout + bully.coordinator_timeout;
+  // Each node that runs but cannot lead may win once before it gives way.
+  const auto unfit = static_cast<std::int64_t>(
+      harms.one_way || harms.bad_disks ? harms.nodes.size() + harms.somebody : 0);
+  return (election + lamport::majority_timeout(config)) * (unfit + 1) + election + copying;
 }
 
 }  // namespace
@@ -180,7 +212,8 @@ Attacks lamport_attacks() {
           .owes = owes_lamport,
           .timely_links = TimelyLinks{.longest_delay = milliseconds(80),
                                       .elected_within = seconds(3),
-                                      .observed_for = seconds(3)}};
+                                      .observed_for = seconds(3)},
+          .outlives_bad_disks = true};
 }
 
 }  // namespace lockstep::sim

@@ -39,6 +39,7 @@ void read_limits(Reader& config, lamport::Config& lamport) {
   lamport.max_waiting = count("max_waiting", lamport.max_waiting, 1);
   lamport.max_entries = count("max_entries", lamport.max_entries, 1);
   lamport.max_in_flight = count("max_in_flight", lamport.max_in_flight, 1);
+  lamport.max_bytes_in_flight = config.size("max_bytes_in_flight", lamport.max_bytes_in_flight);
 }
 
 }  // namespace
@@ -106,11 +107,11 @@ ProtocolFormat lamport_format() {
           true),
       .rules = {"clock goes back", "clock behind what it heard", "happened-before",
                 "stamp used twice", "said before durable", "acknowledged too early",
-                "order differs", "message lost", "message twice", "logs differ", "recovery",
-                "internal check"},
+                "order differs", "message lost", "message twice", "logs differ", "bytes sent",
+                "recovery", "internal check"},
       .other_roles = {"electing", "waiting", "member"},
       .server_keys = {"heartbeat", "heartbeat_timeout", "answer_timeout", "coordinator_timeout",
-                      "max_entries", "max_in_flight"},
+                      "max_entries", "max_in_flight", "max_bytes_in_flight"},
       .state = {{"commit"}, {"leader", StateField::Kind::nodes}},
       .figures = {{"elections", count, "Elections started by any node"},
                   {"coordinator_changes", count, "Times that a different node became coordinator"},

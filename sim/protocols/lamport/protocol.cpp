@@ -21,11 +21,13 @@ struct LamportProtocol {
   using Operator = RosterOperator<Machine>;
   using Watch = LamportWatch;
   static constexpr bool has_clients = true;
+  static constexpr bool hears_full_disk = true;
   static constexpr bool has_registers = false;  // a log is no set of registers
-  static constexpr HookSet hooks = {Hook::wiped,     Hook::cluster_operator, Hook::field,
-                                    Hook::flaw_in,   Hook::needs_room,       Hook::has_registers,
-                                    Hook::proposal,  Hook::obsolete,         Hook::sent,
-                                    Hook::delivered, Hook::disturbed,        Hook::checked_rules};
+  static constexpr HookSet hooks = {
+      Hook::wiped,          Hook::cluster_operator, Hook::field,     Hook::flaw_in,
+      Hook::needs_room,     Hook::has_registers,    Hook::proposal,  Hook::obsolete,
+      Hook::sent,           Hook::delivered,        Hook::disturbed, Hook::checked_rules,
+      Hook::hears_full_disk};
 
   static Config config(const Scenario& scenario) {
     return {lamport_settings(scenario), roster_settings(scenario)};

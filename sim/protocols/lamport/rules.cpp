@@ -212,6 +212,14 @@ bool LamportRules::takes_part(NodeId id) const {
   return std::binary_search(all.begin(), all.end(), id);
 }
 
+bool LamportRules::is_majority(const std::vector<NodeId>& nodes) const {
+  const auto votes = [&](NodeId id) {
+    return is_among(roster().voters, roster().named({id, nodes_[id.value() - 1].folder}));
+  };
+  return static_cast<std::size_t>(std::count_if(nodes.begin(), nodes.end(), votes)) >
+         roster().voters.size() / 2;
+}
+
 // Replicated: by the newest roster, whichever its leader goes by. Multicast: by all of any.
 void LamportRules::acknowledged(Instant now, NodeId id, Origin origin) {
   const bool all = mode_ == Mode::multicast;

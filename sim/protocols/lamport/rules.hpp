@@ -36,6 +36,7 @@ class LamportRules {
   void told(Instant now, NodeId node, const Roster& roster);
   // Whether that node is to show what the others do.
   [[nodiscard]] bool takes_part(NodeId node) const;
+  [[nodiscard]] bool is_majority(const std::vector<NodeId>& nodes) const;  // of the voters
   [[nodiscard]] bool has_dropped() const { return !dropped_.empty(); }
   void told_durable(NodeId node, RecordSeq upto);
   void persisted(Instant now, NodeId node, const lamport::Record& record);
@@ -59,6 +60,8 @@ class LamportRules {
   // At any time: a node keeps what it showed.
   void judge_shown(Instant now, NodeId node, const lamport::Log& log);
 
+  // Reports the first violation of each rule.
+  void broke(const char* rule, std::string text, NodeId node, Instant now);
   [[nodiscard]] std::vector<Violation>& violations() { return violations_; }
 
   void append_to(std::string& key) const;  // history.cpp
@@ -94,7 +97,6 @@ class LamportRules {
   [[nodiscard]] const Roster& roster() const { return rosters_.rbegin()->second; }
   [[nodiscard]] Quiet look(Instant now, const std::vector<Group>& groups) const;
   void judge_group(Instant now, const Group& group, const std::set<lamport::Origin>& expected);
-  void broke(const char* rule, std::string text, NodeId node, Instant now);
 
   lamport::Mode mode_;
   Causes causes_;

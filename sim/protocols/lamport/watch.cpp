@@ -15,14 +15,18 @@ constexpr Duration long_wait = seconds(1);
 
 LamportWatch::LamportWatch(const Scenario& scenario)
     : rules_(scenario.nodes, scenario.workload.clients, lamport_settings(scenario).mode),
+      traffic_(scenario.nodes, lamport_settings(scenario)),
       patience_(lamport_patience(lamport_settings(scenario))),
       named_(roster_settings(scenario).members > 0),
-      leads_(scenario.nodes) {}
+      leads_(scenario.nodes),
+      is_full_(scenario.nodes) {}
 
 void LamportWatch::started(Instant, NodeId node, const std::vector<lamport::Record>& durable,
                            std::uint32_t wiped) {
   const Seat seat = seat_of(node, wiped, static_cast<std::uint32_t>(leads_.size()));
   rules_.started(node, durable, named_ ? seat.folder : FolderId());
+  traffic_.started(node);
+  is_full_[node.value() - 1] = false;
 }
 
 void LamportWatch::stepped(Instant now, NodeId node, const lamport::Lamport& machine,
@@ -31,6 +35,7 @@ void LamportWatch::stepped(Instant now, NodeId node, const lamport::Lamport& mac
   look_at(now, node, event, machine);
   for (const auto& effect : effects) look_at(now, node, effect);
   rules_.step_ends(node);
+  traffic_.step_ends(node);
   rules_.judge_shown(now, node, machine.log());
   const std::size_t shown = machine.log().order().size();
   changed_ = changed_ || std::holds_alternative<TimerFired<lamport::Timer>>(event);
@@ -43,6 +48,7 @@ void LamportWatch::stepped(Instant now, NodeId node, const lamport::Lamport& mac
   changed_ = true;
   two_ = two_ || coordinators_ > 1;
   if (!leads) return;
+  traffic_.forgot(node);
   changes_ += last_coordinator_ != nobody && last_coordinator_ != node;
   last_coordinator_ = node;
   since_ = now;
@@ -60,15 +66,20 @@ void LamportWatch::look_at(Instant now, NodeId node, const Event<Alphabet>& even
   if (const auto* received = std::get_if<Received<lamport::Message>>(&event)) {
     const auto told = std::visit([](const auto& any) { return any.time; }, received->message);
     rules_.heard(now, node, told, machine.time());
+    traffic_.heard(node, received->from, received->message);
   } else if (const auto* requested = std::get_if<Requested<lamport::Request>>(&event)) {
-    if (const auto* roster = std::get_if<Roster>(&requested->request))
+    if (const auto* roster = std::get_if<Roster>(&requested->request)) {
       rules_.told(now, node, *roster);
+      traffic_.forgot(node);
+    }
     if (const auto* post = std::get_if<lamport::Post>(&requested->request)) {
       rules_.heard(now, node, post->time, machine.time());
       asked_[requested->id] = post->origin;
     }
   } else if (const auto* durable = std::get_if<Persisted>(&event)) {
     rules_.told_durable(node, durable->upto);
+  } else if (const auto* sampled = std::get_if<Sampled>(&event)) {
+    is_full_[node.value() - 1] = sampled->vitals.disk_full;
   }
 }
 
@@ -76,6 +87,8 @@ void LamportWatch::look_at(Instant now, NodeId node, const Effect<Alphabet>& eff
   if (const auto* send = std::get_if<Send<lamport::Message>>(&effect)) {
     const auto time = std::visit([](const auto& any) { return any.time; }, send->message);
     rules_.said(now, node, time, send->message);
+    if (auto excess = traffic_.sent(node, send->to, send->message))
+      rules_.broke("bytes sent", *std::move(excess), node, now);
   } else if (const auto* answer = std::get_if<Answer<lamport::Reply>>(&effect)) {
     rules_.said(now, node, std::visit([](const auto& any) { return any.time; }, answer->reply));
     const auto asked = asked_.find(answer->id);
@@ -116,8 +129,11 @@ bool LamportWatch::settled(const Cluster<lamport::Lamport>& cluster) const {
     if (group.empty()) return true;
     const auto one = cluster.machines[*group.begin()]->leader();
     const bool elects = cluster.machines[*group.begin()]->role() != "member";
+    std::vector<NodeId> nodes;
+    for (const auto n : group) nodes.emplace_back(n + 1);
     const bool in_group =
-        !elects || std::find(group.begin(), group.end(), one.value() - 1) != group.end();
+        !elects || (one == nobody && !rules_.is_majority(nodes)) ||
+        std::find(group.begin(), group.end(), one.value() - 1) != group.end();
     return in_group && std::all_of(group.begin(), group.end(),
                                    [&](auto n) { return cluster.machines[n]->leader() == one; });
   });
@@ -128,7 +144,7 @@ void LamportWatch::judge_quiet(Instant now, const Cluster<lamport::Lamport>& clu
   for (const EndpointSet& set : cluster.groups) {
     auto& group = groups.emplace_back();
     for (const auto n : set) {
-      if (rules_.takes_part(NodeId(n + 1)))
+      if (rules_.takes_part(NodeId(n + 1)) && !is_full_[n])
         group.logs.emplace_back(NodeId(n + 1), &cluster.machines[n]->log());
     }
   }

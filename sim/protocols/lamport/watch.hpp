@@ -10,6 +10,7 @@
 
 #include "core/lamport/lamport.hpp"
 #include "sim/protocols/lamport/rules.hpp"
+#include "sim/protocols/lamport/traffic.hpp"
 #include "sim/world/faults/rewrite.hpp"
 #include "sim/world/world.hpp"
 
@@ -32,7 +33,8 @@ class LamportWatch {
   void disturbed() { rules_.disturbed(); }
 
   [[nodiscard]] bool take_change() { return std::exchange(changed_, false); }
-  // Every group of nodes that reach one another has one leader that all of it follow.
+  // Every group of nodes that reach one another has one leader that all of it follow. A
+  // minority may instead have none.
   [[nodiscard]] bool settled(const Cluster<lamport::Lamport>& cluster) const;
   void judge_quiet(Instant now, const Cluster<lamport::Lamport>& cluster);
   void finished(Instant, const Cluster<lamport::Lamport>&) {}
@@ -54,9 +56,11 @@ class LamportWatch {
   void look_at(Instant now, NodeId node, const lamport::Notice& notice);
 
   LamportRules rules_;
+  LamportTraffic traffic_;
   Duration patience_;  // what all logs may take to become equal
   bool named_;         // rosters name the members
   std::vector<bool> leads_;
+  std::vector<bool> is_full_;  // the disk, so that the node takes no copies
   std::map<RequestId, lamport::Origin> asked_;  // posts, by request
   std::map<lamport::Stamp, Instant> unshown_;   // stamped here and not shown here
   NodeId last_coordinator_;
