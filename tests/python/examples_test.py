@@ -31,7 +31,7 @@ class Examples(Project):
         return done.stdout + done.stderr
 
     def test_each_example_passes_its_scenario(self):
-        for name in PROTOCOLS:
+        for name in (*PROTOCOLS, "raft_store"):
             with self.subTest(name):
                 self.lockstep("run", str(EXAMPLES / f"{name}.json"), "--fabric", "loop", "--no-write")
 
