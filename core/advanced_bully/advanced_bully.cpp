@@ -75,9 +75,10 @@ void AdvancedBully::step(Instant now, const Event<Alphabet>& event, Out& out) {
                  [&](const TimerFired<Timer>& in) { fire(turn, in.timer, in.epoch); },
                  [&](const Requested<Request>& in) { request(turn, in.id, in.request); },
                  [&](const Persisted& in) { persisted(turn, in.upto); },
-                 [&](const Sampled& in) { vitals_ = in.vitals; },
+                 [&](const Sampled& in) { take_vitals(in.vitals); },
              },
              event);
+  tend_disk(turn);
   grant_when_free(turn);
   finish(turn);
 }
@@ -172,6 +173,8 @@ void AdvancedBully::persisted(Turn& turn, RecordSeq upto) {
   if (upto <= durable_) return;
   check(upto <= written_, "nothing is durable that was not written");
   durable_ = upto;
+  doubts_disk_ = !disk_.is_usable(turn.now, disk_timeout(config_));
+  disk_.persisted(upto);
   resource_.persisted(upto);
   std::size_t paid = 0;
   while (paid < owed_.size() && owed_[paid].record <= upto) ++paid;
@@ -207,7 +210,9 @@ void AdvancedBully::fire(Turn& turn, Timer fired, TimerEpoch epoch) {
 }
 
 void AdvancedBully::finish(Turn& turn) {
-  if (!turn.records.empty()) turn.out.emplace_back(Persist<Record>{std::move(turn.records)});
+  if (turn.records.empty()) return;
+  disk_.wrote(turn.now, written_);
+  turn.out.emplace_back(Persist<Record>{std::move(turn.records)});
 }
 
 void AdvancedBully::send(Turn& turn, NodeId to, Message message) const {

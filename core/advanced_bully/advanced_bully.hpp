@@ -13,6 +13,8 @@
 // Votes weigh what their voters are worth: by the configured table and by weights that leaders find
 // from how reliably the members answer (weighing.hpp). A leader needs a quorum by both.
 //
+// A member whose disk is full or stalled does not stand, and hands over if it leads (disk.cpp).
+//
 // Members are the nodes 1..count for good, or whom rosters name (members.cpp).
 //
 // Where it differs from the textbook: ELECTION goes to everybody, since fitness is not known before
@@ -34,6 +36,7 @@
 #include "core/advanced_bully/peers.hpp"
 #include "core/advanced_bully/roles.hpp"
 #include "core/base/compiled_once.hpp"
+#include "core/base/disk_watch.hpp"
 #include "core/fencing/resource.hpp"
 
 namespace lockstep::advanced_bully {
@@ -65,6 +68,8 @@ class AdvancedBully {
   [[nodiscard]] Epoch newest() const { return std::max(ruled_.epoch, voted_); }
   // It leads and may act.
   [[nodiscard]] bool may_act(Instant now) const;
+  // Its disk is good enough to lead.
+  [[nodiscard]] bool is_able(Instant now) const;
   [[nodiscard]] fencing::Token token() const;  // {}: does not lead
   // Until when the leader's lease is good, and when a follower heard its leader; nothing otherwise.
   [[nodiscard]] std::optional<Instant> lease_until() const;
@@ -166,6 +171,10 @@ class AdvancedBully {
   void take_ruler(Turn& turn, Ruled ruled);
   void grant_when_free(Turn& turn);
   void take_back(NodeId from, Epoch epoch);
+
+  // disk.cpp: full and stalled disks
+  void take_vitals(const Vitals& vitals);
+  void tend_disk(Turn& turn);
 
   // absence.cpp: who is down
   void note_silent(Turn& turn);
@@ -317,6 +326,8 @@ class AdvancedBully {
   std::vector<Owed> owed_;
   TimerEpoch epoch_;    // of the latest SetTimer
   bool armed_ = false;  // timer() is pending
+  DiskWatch disk_;
+  bool doubts_disk_ = false;  // it was unusable, and has taken no record in time since
 };
 
 }  // namespace lockstep::advanced_bully

@@ -2,6 +2,7 @@
 // for nodes that are far apart.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -63,6 +64,11 @@ void choose_lease(Config& config, std::optional<Duration> length,
 // Silence after which a leader is heard no more.
 [[nodiscard]] inline Duration suspicious(const Config& config) {
   return config.election_timeout * 2 / 3;
+}
+
+// A disk is stalled when a record has waited this long. No candidate with such a disk could win.
+[[nodiscard]] inline Duration disk_timeout(const Config& config) {
+  return std::max(config.election_timeout, config.coordinator_timeout);
 }
 
 // The voting table of nodes 1..count before anybody was struck; epoch 0.

@@ -19,6 +19,7 @@ void AdvancedBully::hold_election(Turn& turn, bool again) {
     return wait_for(turn, nobody);
   if (waits_for_values(turn) || waits_for_old_lease(turn))
     return take_role(turn, Following{}, turn.now + config_.answer_timeout);
+  if (!is_able(turn.now)) return wait_for(turn, nobody);
   const bully::Breakdown own = breakdown(turn.now);
   // By weights twice: where too little of what is alive is reliable, the configured table decides.
   const Weights weights = attempts_ < 2 ? weights_ : Weights{};
@@ -98,7 +99,7 @@ void AdvancedBully::on(Turn& turn, NodeId from, const Election& message) {
     return send(turn, from, VoteRefused{message.epoch, newest()});
   }
   if (peers_.is_passed_over(turn.now, from)) return indulge(turn, message);
-  const bool stands = may_lead() && !peers_.stands_aside(turn.now, self());
+  const bool stands = may_lead() && !peers_.stands_aside(turn.now, self()) && is_able(turn.now);
   const bully::Fitness theirs{message.claim.score, from};
   const bully::Fitness own{bully::total(breakdown(turn.now)), self()};
   const auto* waiting = std::get_if<Waiting>(&role_);

@@ -187,7 +187,10 @@ TEST_CASE("who was passed over is waited for again, as long as before, after its
   (void)room.take(from(4, advanced_bully::Answer{Epoch(1)}));
   (void)room.wake();
   const Instant passed_over = room.now;
-  while (room.due < passed_over + seconds(60)) (void)room.wake();
+  while (room.due < passed_over + seconds(60)) {
+    (void)room.sync();
+    (void)room.wake();
+  }
   room.now = passed_over + seconds(60);
   (void)room.take(from(4, advanced_bully::Answer{room.machine.newest()}));
   CHECK(room.machine.role() == RoleName::waiting);

@@ -118,6 +118,7 @@ void AdvancedBully::answer_beat(Turn& turn, HeartbeatAnswer answer) {
   const std::int64_t strained = strain();
   answer.score =
       strained > 0 ? unwilling + far_from_failure - strained : bully::total(breakdown(turn.now));
+  if (!is_able(turn.now)) answer.score = unable;
   std::get<Following>(role_).withheld = answer;
   if (!bound_until(turn.now)) return;  // it leaves with its grant
   answer.renewal = {};

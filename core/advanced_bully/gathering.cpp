@@ -8,6 +8,18 @@
 #include "core/wire/codec.hpp"
 
 namespace lockstep::advanced_bully {
+namespace {
+
+constexpr int most_pauses = 8;
+
+// At 1 Mbit/s, in whole KiB.
+Duration time_to_send(const std::vector<fencing::Action>& piece) {
+  std::size_t bytes = 0;
+  for (const fencing::Action& action : piece) bytes += action.key.size() + action.value.size();
+  return milliseconds(8) * static_cast<std::int64_t>(bytes / 1024);
+}
+
+}  // namespace
 
 void AdvancedBully::begin_gathering() {
   gathering_ = {};
@@ -33,8 +45,18 @@ bool AdvancedBully::waits_for_values(Turn& turn) {
   return true;
 }
 
+// A new voter asks again at every timeout and every ELECTION, while the piece may still be on a
+// slow link. The piece is repeated only after its time at 1 Mbit/s, and then ever more seldom.
 void AdvancedBully::on(Turn& turn, NodeId from, const ValuesWanted& message) {
-  if (roster_.is_joint()) send(turn, from, Values{message.from, resource_.piece(message.from)});
+  if (!roster_.is_joint()) return;
+  std::optional<SentPiece>& latest = peers_[from].piece;
+  const bool again = latest && latest->from == message.from;
+  if (again && turn.now < latest->at + latest->pause) return;
+  Values values{message.from, resource_.piece(message.from)};
+  const Duration least = time_to_send(values.piece);
+  const Duration pause = again ? std::clamp(latest->pause * 2, least, least * most_pauses) : least;
+  latest = SentPiece{message.from, turn.now, pause};
+  send(turn, from, std::move(values));
 }
 
 void AdvancedBully::on(Turn& turn, NodeId from, const Values& message) {

@@ -34,8 +34,10 @@ void AdvancedBully::next_action(Turn& turn) {
   action.until = turn.now + config_.coordinator_timeout;
   ++leading.token.number;
   const Act act{action.id, {leading.token, action.guard.key, action.guard.value}};
-  send_to_others(turn, act);
   const auto verdict = resource_.accept(written_.next(), act.action);
+  // A full resource refuses all that wait in one step, which must not send them all.
+  const auto* refused = std::get_if<fencing::Refused>(&verdict);
+  if (refused == nullptr || refused->why != fencing::Refusal::full) send_to_others(turn, act);
   const auto* accepted = std::get_if<fencing::Accepted>(&verdict);
   if (accepted == nullptr) return end_action(turn, Doubtful{});
   persist(turn, accepted->record);
@@ -70,6 +72,7 @@ void AdvancedBully::on(Turn& turn, NodeId from, const Act& message) {
     if (epoch < ruled_.epoch)
       return refuse(turn, from, message, {fencing::Refusal::old_token, office_token()});
   }
+  if (disk_.is_stalled(turn.now, disk_timeout(config_))) return;  // it would only wait in memory
   const auto verdict = resource_.accept(written_.next(), message.action);
   std::visit(
       Overloaded{[&](const fencing::Accepted& accepted) {

@@ -45,12 +45,15 @@ inline constexpr std::int64_t far_from_failure = 1000;
 [[nodiscard]] constexpr std::int64_t strain_said(std::int64_t score) {
   return score < unwilling + far_from_failure ? unwilling + far_from_failure - score : 0;
 }
+// In place of a score: cannot lead, because its disk is full or stalled. Earlier versions take it
+// for a very low score.
+inline constexpr std::int64_t unable = unwilling + far_from_failure;
 
 struct HeartbeatAnswer {
   Epoch epoch;
   BeatNumber number;
   Renewal renewal;         // that is granted; 0: none yet, and the answer comes again when it is
-  std::int64_t score = 0;  // of the sender in this epoch, or that it is `unwilling`
+  std::int64_t score = 0;  // of the sender in this epoch, or `unwilling` or `unable`
   static constexpr std::string_view name = "heartbeat_answer";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("epoch", self.epoch);

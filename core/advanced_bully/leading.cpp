@@ -152,7 +152,7 @@ std::optional<bully::Fitness> AdvancedBully::successor(Instant now) const {
   for (const auto& [node, report] : std::get<Leading>(role_).reports) {
     if (now >= report.heard + config_.election_timeout || peers_.is_passed_over(now, node))
       continue;
-    if (table.find(node) == nullptr) continue;
+    if (table.find(node) == nullptr || report.score == unable) continue;
     const bully::Fitness fitness{report.score, node};
     if (!best || *best < fitness) best = fitness;
   }

@@ -221,6 +221,7 @@ TEST_CASE("a leader whom the office came to for a bad way keeps it: the others h
   REQUIRE(room.machine.role() == RoleName::coordinator);
   const auto ask = [](Room& of, Duration later) {
     for (const Instant end = of.now + later; of.now < end;) {
+      (void)of.sync();
       const auto beat = std::get<Heartbeat>(sent(of.wake(), 1).back());
       for (const std::uint32_t member : {1u, 2u})
         (void)answer(of, member, beat.number.value(), beat.renewal.value());
@@ -244,6 +245,7 @@ TEST_CASE("who asked a cool_down ago asks no more") {
   Room room = acting();
   (void)room.take(from(1, HandOverAsked{Epoch(1), 900}));
   for (const Instant end = room.now + seconds(60); room.now < end;) {
+    (void)room.sync();
     const auto beat = std::get<Heartbeat>(sent(room.wake(), 1)[0]);
     for (const std::uint32_t member : {1u, 2u})
       (void)answer(room, member, beat.number.value(), beat.renewal.value());
@@ -256,6 +258,7 @@ TEST_CASE("who resigned stands aside until its cool-down is over") {
   Room room = acting();
   (void)room.take(asked(1, HandOver{}));
   REQUIRE(room.machine.role() == RoleName::follower);
+  (void)room.sync();
   const Instant resigned = room.now;
   while (room.due < resigned + seconds(60)) {
     CHECK(sent(room.wake()).empty());
@@ -277,6 +280,7 @@ TEST_CASE("hand-back: only to one fitter by the hysteresis, after min_office") {
     const Instant since = room.now;
     Out out;
     while (room.machine.role() == RoleName::coordinator && room.now < since + seconds(90)) {
+      (void)room.sync();
       out = room.wake();
       if (room.machine.role() != RoleName::coordinator) break;
       const auto beat = std::get<Heartbeat>(sent(out, 1).back());
@@ -338,6 +342,7 @@ TEST_CASE("how reliable a room is survives its restarts; a crash in office is a 
   CHECK(history(room) == worth({.beats = 0, .missed = 0, .terms = 1, .failed = 1}));
   for (std::uint64_t number = 2; number <= 70; ++number) {
     (void)room.wake();
+    (void)room.sync();
     for (const std::uint32_t member : {1u, 2u, 3u}) (void)answer(room, member, number, number);
   }
   CHECK(history(room) == worth({.beats = 64, .missed = 0, .terms = 1, .failed = 1}));

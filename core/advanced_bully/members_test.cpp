@@ -54,6 +54,21 @@ TEST_CASE("a node votes by its own lists, with the folder that they name") {
   CHECK(votes_under(room, named_rooms()));
 }
 
+TEST_CASE("a large piece of values is repeated ever more seldom, and the next is sent at once") {
+  const fencing::Action scan{{Epoch(1), 2}, "scan", std::string(std::size_t{50} * 1024, 'x')};
+  Room room(1, room_config(), {Retained{scan}});
+  Roster joint = named_rooms();
+  joint.outgoing = joint.voters;
+  joint.voters[3].folder = FolderId(9);
+  (void)room.take(asked(1, joint));
+  std::vector<int> answered;
+  for (int tenths = 0; tenths < 100; ++tenths, room.now = room.now + milliseconds(100)) {
+    if (!sent(room.take(under(joint, 4, ValuesWanted{})), 4).empty()) answered.push_back(tenths);
+  }
+  CHECK(answered == std::vector{0, 4, 12, 28, 60, 92});
+  CHECK(sent(room.take(under(joint, 4, ValuesWanted{"t"})), 4).size() == 1);
+}
+
 TEST_CASE("nobody votes by other lists while a lease holds that it has renewed") {
   Room room(1);
   (void)room.take(from(4, ruling_of(4, 1)));

@@ -86,6 +86,15 @@ inline constexpr WhoLeads are_you_back{};
   return sealed != nullptr ? is_beat(sealed->word) : is_beat(message);
 }
 
+// It carries guarded values: it may be large, and a full disk cannot take it.
+[[nodiscard]] inline bool is_bulk(const Message& message) {
+  const auto has_values = [](const auto& word) {
+    return std::holds_alternative<Act>(word) || std::holds_alternative<Values>(word);
+  };
+  const auto* sealed = std::get_if<Sealed>(&message);
+  return sealed != nullptr ? has_values(sealed->word) : has_values(message);
+}
+
 }  // namespace lockstep::advanced_bully
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::advanced_bully::Words<>);

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "core/advanced_bully/seen_votes.hpp"
 #include "core/base/epoch.hpp"
@@ -26,6 +27,14 @@ struct Reported {
   friend bool operator==(const Reported&, const Reported&) = default;
 };
 
+// The latest piece of guarded values that was sent to a new voter.
+struct SentPiece {
+  std::string from;  // key
+  Instant at;
+  Duration pause;  // before it is sent again
+  friend bool operator==(const SentPiece&, const SentPiece&) = default;
+};
+
 struct Peer {
   Instant heard;                       // anything of it, latest
   std::optional<Instant> aside;        // it resigned; until then
@@ -38,6 +47,7 @@ struct Peer {
   SeenVotes votes;
   Reported reported;
   std::optional<Epoch> refused;  // who ruled when its old token was noted, latest
+  std::optional<SentPiece> piece{};
   friend bool operator==(const Peer&, const Peer&) = default;
 };
 

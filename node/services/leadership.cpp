@@ -27,6 +27,7 @@ Leadership::Leadership(const Config& config, StoreDriver& host, Gateway& gateway
                     ? services.find<MessagesService>()
                     : nullptr),
       one_leader_(config.kv.raft, config.messages.machine.election.heartbeat_timeout),
+      contact_(config.kv.raft, election_.machine_config()),
       one_at_(net::now()) {
   host.on_leads_log([this](NodeId from) { one_leader_.announced(net::now(), from); });
 }
@@ -43,6 +44,7 @@ std::optional<kv::Fence> Leadership::fence() const {
 void Leadership::end_of_burst() {
   const Instant now = net::now();
   const kv::Replica& store = driver_.replica();
+  tend_contact(now);
   if (leadership::store_guards(store.raft()))
     part_.api().show(store.store().fences().granted(leadership::election_issuer).newest,
                      fence().has_value());
@@ -53,14 +55,25 @@ void Leadership::end_of_burst() {
   }
   if (!config_.election.leads_all) return;
   leadership::Leaders seen = leadership::leaders_of(now, store, token());
-  seen.may_lead = seen.may_lead && !retired_ && !driver_.is_full();
+  seen.may_lead = seen.may_lead && !retired_ && election_.machine().is_able(election_.now());
   // What comes of it shows in who leads.
   if (one_leader_.claims_store(now, seen))
     gateway_.ask_once(seen.store, kv::TransferLeadership{seen.self}, [](auto&&) {});
   const auto next = one_leader_.appointed(now, seen);
   if (messages_ != nullptr && std::exchange(appointed_, next) != next) messages_->appoint(next);
-  if (messages_ != nullptr && one_leader_.announces(now, seen)) driver_.announce({});
+  if (messages_ != nullptr && messages_->may_lead() && one_leader_.announces(now, seen))
+    driver_.announce({});
   tell(now);
+}
+
+void Leadership::tend_contact(Instant now) {
+  const leadership::StoreView store = leadership::view_of(driver_.raft(), !token().none());
+  if (contact_.look(now, store) && !retired_) {
+    gateway_.ask_once(store.leader, kv::AskReadIndex{}, [this](std::optional<kv::Reply>&& reply) {
+      if (reply && std::holds_alternative<kv::ReadReady>(*reply)) contact_.answered(net::now());
+    });
+  }
+  part_.election().set_hindered(contact_.is_hindered());
 }
 
 Leadership::Who Leadership::who() const {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/leadership/one_leader.hpp"
+#include "core/leadership/store_contact.hpp"
 #include "core/leadership/token_agent.hpp"
 #include "node/config/json.hpp"
 #include "node/services/registry.hpp"
@@ -45,6 +46,7 @@ class Leadership {
   [[nodiscard]] fencing::Token token() const;
   [[nodiscard]] Who who() const;
   [[nodiscard]] std::string why_apart(const Who& leads) const;
+  void tend_contact(Instant now);
   void tell(Instant now);
 
   const Config& config_;
@@ -56,6 +58,7 @@ class Leadership {
   MessagesService* const messages_;  // null: none with a leader
   leadership::TokenAgent agent_;
   leadership::OneLeader one_leader_;
+  leadership::StoreContact contact_;
   std::optional<NodeId> appointed_;
   std::optional<NodeId> told_;  // the one leader, as the events have it; nobody: they are apart
   Instant one_at_;              // last
