@@ -9,6 +9,7 @@
 
 #include "core/advanced_bully/records.hpp"
 #include "core/base/digest.hpp"
+#include "core/leadership/store_contact.hpp"
 #include "core/text/to_text.hpp"
 #include "net/true_random.hpp"
 #include "node/crypto/key_files.hpp"
@@ -95,18 +96,39 @@ void Election::start() {
 // What the database lacks, only the records can bring back.
 void Election::end_of_burst(Duration sync) {
   synced(sync);
+  if (vitals_.disk_full != is_full()) report_vitals();
+  tell_ability();
   tend_checkpoints(config_.checkpoint_bytes);
   if (!release_ && released_ != machine().released())
     release_.emplace(machine().released(), machine().trail().last());
-  if (!release_ || !audit_ || audit_->status().written < release_->second) return;
+  if (!release_ || !audit_ || !audit_->holds(release_->second)) return;
   released_ = std::exchange(release_, std::nullopt)->first;
   store_.release(released_.value());
 }
 
 bool Election::fills_disk(const advanced_bully::Message& message) const {
-  const auto* sealed = std::get_if<advanced_bully::Sealed>(&message);
-  return sealed == nullptr || std::holds_alternative<advanced_bully::Act>(sealed->word) ||
-         std::holds_alternative<advanced_bully::Values>(sealed->word);
+  return !std::holds_alternative<advanced_bully::Sealed>(message) || is_bulk(message);
+}
+
+void Election::set_hindered(bool is_hindered) {
+  if (std::exchange(is_hindered_, is_hindered) != is_hindered) report_vitals();
+}
+
+void Election::report_vitals() {
+  vitals_.disk_full = is_full();
+  sampled(leadership::for_election(vitals_, is_hindered_));
+}
+
+void Election::tell_ability() {
+  const bool is_able = machine().is_able(now());
+  if (std::exchange(was_able_, is_able) == is_able) return;
+  if (is_able) return log_.info("this member can lead the election again", {});
+  log_.warning("this member cannot lead the election, and leaves it to the others",
+               {{"reason", is_full() ? "the disk is full; free some space"
+                           : is_hindered_
+                               ? "it cannot write to the store; check its disk and its connection "
+                                 "to the store's leader"
+                               : "the disk does not finish writes; check the disk"}});
 }
 
 std::string Election::read_keys(const Seats& of) {
@@ -164,7 +186,7 @@ void Election::follow_clock() {
 
 void Election::sample() {
   vitals_ = overrides_.apply(sampler_.sample(net::now(), latest_sync()));
-  sampled(vitals_);
+  report_vitals();
   sampling_.expires_after(std::chrono::nanoseconds(sampling_step(machine_config_).ns()));
   sampling_.async_wait([this](const net::ErrorCode& error) {
     if (error) return;
@@ -177,7 +199,7 @@ void Election::sample() {
 void Election::set(VitalsOverrides overrides) {
   overrides_ = std::move(overrides);
   vitals_ = overrides_.apply(vitals_);
-  sampled(vitals_);
+  report_vitals();
   if (has_room())
     ask(advanced_bully::SetHospital{overrides_.hospital()}, seconds(1), [](auto&&) {});
 }

@@ -39,6 +39,8 @@ class Election final : public ServiceDriver<advanced_bully::AdvancedBully> {
   [[nodiscard]] ReconfigurationVote opinion(RosterNumber roster, const Seats& next);
   // A leader resigns, if another one can lead.
   void lay_down();
+  // This member cannot write to the store (core/leadership/store_contact.hpp).
+  void set_hindered(bool is_hindered);
 
   // Of those since the start, the newest behind that one, oldest first.
   [[nodiscard]] std::vector<audit::Event> after(audit::Sequence sequence) const;
@@ -64,6 +66,8 @@ class Election final : public ServiceDriver<advanced_bully::AdvancedBully> {
   void open_audit(const std::vector<advanced_bully::Record>& records);
   void tell(const audit::What& what);
   void sample();
+  void report_vitals();
+  void tell_ability();
   void follow_clock();
 
   const Config& config_;
@@ -83,6 +87,7 @@ class Election final : public ServiceDriver<advanced_bully::AdvancedBully> {
   VitalsSampler sampler_;
   VitalsOverrides overrides_;
   Vitals vitals_;
+  bool is_hindered_ = false, was_able_ = true;
   net::asio::steady_timer sampling_;
 };
 

@@ -65,7 +65,7 @@ Json audit_json(const Election& election) {
   return {{"last", trail.last().value()},      {"head", trail.head().hex()},
           {"written", status.written.value()}, {"waiting", status.waiting},
           {"dropped", status.dropped},         {"behind", status.behind},
-          {"problem", status.problem}};
+          {"problem", status.problem},         {"restored", status.restored}};
 }
 
 }  // namespace
@@ -91,6 +91,7 @@ std::string ElectionApi::status_json() const {
                  {"members", members_json(members_, machine)},
                  {"token", leads ? described_json(granted_ ? stored_ : machine.token()) : Json()},
                  {"may_act", machine.may_act(now)},
+                 {"can_lead", machine.is_able(now)},
                  {"granted", granted_},
                  {"lease_ms", until ? Json(std::max((*until - now).milliseconds(), 0.0)) : Json()},
                  {"leader_heard_ms", heard ? Json((now - *heard).milliseconds()) : Json()},

@@ -42,13 +42,74 @@ std::int64_t wall_clock_ms() {
 }  // namespace
 
 AuditDatabase::AuditDatabase(const std::string& file, const AuditOwner& owner, Options options)
-    : file_(file), database_(opened(file, options.patience)) {
+    : file_(file), owner_(owner), options_(options), database_(opened(file, options.patience)) {
   try {
     prepare(owner, options);
     load();
   } catch (const SqliteError& error) {
     throw AuditRefused(file_, error.what());
   }
+  files_ = AuditFiles(file_);
+}
+
+std::string AuditDatabase::keep_in_place() {
+  using State = AuditFiles::State;
+  const State state = files_.state();
+  if (state == State::changed && damage_.empty()) verify_content();
+  if (!damage_.empty()) {
+    throw std::runtime_error(damage_ +
+                             "; another program has overwritten it: move it away and restart the "
+                             "node, whose log keeps the events since its last checkpoint");
+  }
+  if (state == State::folder_gone) {
+    throw std::runtime_error("the directory of " + file_ +
+                             " was deleted, renamed or replaced; put it back, or restart the node");
+  }
+  return state == State::gone ? restore() : "";
+}
+
+// Any SQLite program may merge the -wal file into the database, which does no harm.
+void AuditDatabase::verify_content() {
+  const audit::Trail expected = trail_;
+  try {
+    database_.run("PRAGMA wal_checkpoint(PASSIVE); PRAGMA shrink_memory");
+    prepare(owner_, options_);
+    load();
+    if (trail_.snapshot() != expected.snapshot()) throw AuditRefused(file_, "it has other events");
+    files_.note_write();
+  } catch (const SqliteError& error) {
+    if (error.code != SQLITE_CORRUPT && error.code != SQLITE_NOTADB) {
+      throw std::runtime_error(file_ + " has changed and cannot be checked: " + error.what() +
+                               "; check the disk, or restart the node");
+    }
+    damage_ = file_ + ": " + error.what();
+  } catch (const AuditRefused& error) {
+    damage_ = error.what();
+  }
+  trail_ = expected;
+  if (!damage_.empty()) database_.leave_files_alone();
+}
+
+std::string AuditDatabase::restore() {
+  const std::string copy = files_.path_for_copy();
+  database_.leave_files_alone();
+  try {
+    // A file that was renamed keeps the events that were only in its -wal file.
+    database_.run("PRAGMA wal_checkpoint(PASSIVE)");
+    files_.remove_copy();
+    Sqlite target(copy, Sqlite::Access::write, options_.patience);
+    database_.copy_to(target);
+  } catch (const SqliteError& error) {
+    files_.remove_copy();
+    throw std::runtime_error(file_ + " or its -wal or -shm file is gone, and cannot be restored: " +
+                             error.what() + "; the node tries again, so check the disk");
+  }
+  const std::string kept = files_.put_copy_in_place();
+  *this = AuditDatabase(file_, owner_, options_);
+  return file_ +
+         " or its -wal or -shm file was deleted, renamed or replaced, and the node has written the "
+         "whole trail there again; to move or delete a trail, stop the node first" +
+         (kept.empty() ? "" : "; the file that was in its place is now " + kept);
 }
 
 void AuditDatabase::prepare(const AuditOwner& owner, const Options& options) {
@@ -125,6 +186,7 @@ void AuditDatabase::append(std::span<const audit::Event> events) {
   store_state(after.snapshot());
   all.commit();
   trail_ = std::move(after);
+  files_.note_write();
 }
 
 void AuditDatabase::begin_after(const audit::Snapshot& base) {
@@ -134,6 +196,7 @@ void AuditDatabase::begin_after(const audit::Snapshot& base) {
   store_state(base);
   all.commit();
   trail_ = audit::Trail(base);
+  files_.note_write();
 }
 
 bool AuditDatabase::drop_oldest(Limits limits, Instant now) {
@@ -158,6 +221,7 @@ bool AuditDatabase::drop_oldest(Limits limits, Instant now) {
   if (gone.last() == before) return false;
   set_beginning(gone.snapshot());
   all.commit();
+  files_.note_write();
   return true;
 }
 

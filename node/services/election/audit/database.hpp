@@ -13,6 +13,7 @@
 
 #include "core/audit/trail.hpp"
 #include "core/base/time.hpp"
+#include "node/services/election/audit/files.hpp"
 #include "node/services/election/audit/sqlite.hpp"
 #include "node/services/election/audit/tables.hpp"
 
@@ -46,7 +47,17 @@ class AuditDatabase {
   // Some of the oldest events that are beyond them, in one transaction; false when there is none.
   bool drop_oldest(Limits limits, Instant now);
 
+  // The files that it has open, as they were after its latest write.
+  [[nodiscard]] const AuditFiles& files() const { return files_; }
+  // Call it before a write. If the files were deleted, renamed or replaced, it writes the whole
+  // trail to its path again from the files that are still open, and returns a sentence that says
+  // so. Throws std::runtime_error while the trail is not at its path, and is to be called again
+  // then.
+  [[nodiscard]] std::string keep_in_place();
+
  private:
+  void verify_content();
+  [[nodiscard]] std::string restore();
   void set_beginning(const audit::Snapshot& base);
   void prepare(const AuditOwner& owner, const Options& options);
   void load();
@@ -54,8 +65,12 @@ class AuditDatabase {
   void store_state(const audit::Snapshot& now);
 
   std::string file_;
+  AuditOwner owner_;
+  Options options_;
   Sqlite database_;
   audit::Trail trail_;
+  AuditFiles files_;
+  std::string damage_;  // that another program has done to the open files
 };
 
 }  // namespace lockstep::node

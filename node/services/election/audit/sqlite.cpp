@@ -121,6 +121,19 @@ void Sqlite::distrust_schema() {
   run("PRAGMA cell_size_check = ON");
 }
 
+void Sqlite::copy_to(Sqlite& other) {
+  sqlite3* const target = other.connection_.get();
+  sqlite3_backup* const backup = sqlite3_backup_init(target, "main", connection_.get(), "main");
+  if (backup == nullptr) fail(target, sqlite3_errcode(target));
+  const int result = sqlite3_backup_step(backup, -1);
+  (void)sqlite3_backup_finish(backup);  // repeats the step's error
+  if (result != SQLITE_DONE) fail(nullptr, result);
+}
+
+void Sqlite::leave_files_alone() {
+  sqlite3_db_config(connection_.get(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
+}
+
 Transaction::~Transaction() {
   if (!open_) return;
   try {

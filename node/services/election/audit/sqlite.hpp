@@ -77,6 +77,10 @@ class Sqlite {
   [[nodiscard]] std::string text(std::string_view sql);
   // Nothing else is changed than what the statements name, whatever the file's schema says.
   void distrust_schema();
+  // Makes the other database a copy of this one.
+  void copy_to(Sqlite& other);
+  // Closing will not touch the files. It usually merges the -wal file and deletes it, by its name.
+  void leave_files_alone();
 
  private:
   struct Close {

@@ -28,6 +28,7 @@ struct AuditWriter::Work {
       : database(std::move(opened)), options(chosen), tell(std::move(teller)) {
     end = audit::Trail(database->trail().snapshot());
     written = end.last();
+    files = database->files();
   }
 
   void run();
@@ -50,7 +51,8 @@ struct AuditWriter::Work {
   std::deque<audit::Event> queue;
   audit::Trail end;  // after file and queue
   audit::Sequence written;
-  std::uint64_t dropped = 0;
+  std::optional<AuditFiles> files;  // that have those events; none: they are not in place
+  std::uint64_t dropped = 0, restored = 0;
   bool behind = false;
   std::string problem;
   AuditDatabase::Limits limits;
@@ -65,13 +67,17 @@ void AuditWriter::Work::say(std::string_view sentence) {
 }
 
 void AuditWriter::Work::run() {
+  std::chrono::steady_clock::time_point next_drop;
   std::unique_lock lock(mutex);
   for (;;) {
-    some.wait_for(lock, std::chrono::hours(1),
+    some.wait_for(lock, as_chrono(options.retry),
                   [&] { return stopping || may_drop || !queue.empty(); });
-    if (queue.empty() && stopping) break;
+    // An idle writer only looks at its files, and at the limits once an hour.
+    const auto now = std::chrono::steady_clock::now();
+    const bool drops = may_drop || !queue.empty() || !problem.empty() || now >= next_drop;
+    if (drops) next_drop = now + std::chrono::hours(1);
     may_drop = false;
-    const AuditDatabase::Limits within = limits;
+    const AuditDatabase::Limits within = drops ? limits : AuditDatabase::Limits{};
     const auto size = static_cast<std::ptrdiff_t>(std::min(queue.size(), most_at_once));
     const std::vector<audit::Event> batch(queue.begin(), queue.begin() + size);
     const bool last_attempt = stopping;
@@ -81,6 +87,7 @@ void AuditWriter::Work::run() {
     if (good) {
       queue.erase(queue.begin(), queue.begin() + size);
       written = database->trail().last();
+      if (last_attempt && queue.empty()) break;
     } else if (last_attempt) {
       break;
     } else {
@@ -96,9 +103,11 @@ void AuditWriter::Work::run() {
 
 bool AuditWriter::Work::write(const std::vector<audit::Event>& batch,
                               AuditDatabase::Limits within) {
-  std::string reason;
-  bool appended = false, dropped_some = false;
+  std::string reason, restoration;
+  bool is_in_place = false, appended = false, dropped_some = false;
   try {
+    restoration = database->keep_in_place();
+    is_in_place = true;
     database->append(batch);
     appended = true;
     dropped_some = database->drop_oldest(within, wall_clock());
@@ -109,7 +118,10 @@ bool AuditWriter::Work::write(const std::vector<audit::Event>& batch,
   const bool other = problem != reason;
   problem = reason;
   may_drop = may_drop || dropped_some;
+  files = is_in_place ? std::optional(database->files()) : std::nullopt;
+  restored += restoration.empty() ? 0 : 1;
   lock.unlock();
+  if (!restoration.empty()) say(restoration);
   if (other)
     say(reason.empty() ? "writing to the audit database has resumed"
                        : "the audit database cannot be written: " + reason);
@@ -190,9 +202,16 @@ audit::Sequence AuditWriter::next() const {
   return work_->end.last().next();
 }
 
+bool AuditWriter::holds(audit::Sequence event) const {
+  const std::lock_guard lock(work_->mutex);
+  return event <= work_->written && work_->files &&
+         work_->files->state() == AuditFiles::State::in_place;
+}
+
 AuditWriter::Status AuditWriter::status() const {
   const std::lock_guard lock(work_->mutex);
-  return {work_->written, work_->queue.size(), work_->dropped, work_->behind, work_->problem};
+  return {work_->written, work_->queue.size(), work_->dropped,
+          work_->behind,  work_->problem,      work_->restored};
 }
 
 }  // namespace lockstep::node

@@ -7,6 +7,9 @@
 // after it, so that the file stays the beginning of the trail, without a gap. catch_up() brings the
 // rest back from the node's own records, at the next start or before.
 //
+// Before each write, and every `retry`, the thread makes sure that the database is still at its
+// path, and otherwise restores it (AuditDatabase::keep_in_place).
+//
 // An event is recorded once it is durable in those records, so that the file never knows more than
 // they do.
 #pragma once
@@ -32,11 +35,12 @@ class AuditWriter {
     Duration retry = seconds(1);     // of a write that failed
   };
   struct Status {
-    audit::Sequence written;    // the last event in the file
-    std::size_t waiting = 0;    // in the queue
-    std::uint64_t dropped = 0;  // since the start
-    bool behind = false;        // the file lacks what catch_up() has to bring
-    std::string problem;        // of the latest attempt to write; empty: none
+    audit::Sequence written;     // the last event in the file
+    std::size_t waiting = 0;     // in the queue
+    std::uint64_t dropped = 0;   // since the start
+    bool behind = false;         // the file lacks what catch_up() has to bring
+    std::string problem;         // of the latest attempt to write; empty: none
+    std::uint64_t restored = 0;  // times that the files were gone, since the start
   };
   // Is called with a sentence, from several threads, when writing fails, is behind or is well
   // again; not after the destructor has returned.
@@ -60,6 +64,8 @@ class AuditWriter {
   // The first event that is neither in the file nor in the queue.
   [[nodiscard]] audit::Sequence next() const;
 
+  // The events up to this one are in the files that are at the database's path right now.
+  [[nodiscard]] bool holds(audit::Sequence event) const;
   [[nodiscard]] Status status() const;
 
   static constexpr Duration patience = seconds(1);

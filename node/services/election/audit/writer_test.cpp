@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <condition_variable>
+#include <fstream>
 #include <mutex>
 #include <thread>
 
@@ -71,6 +72,87 @@ struct Lock {
   }
   Sqlite other;
 };
+
+bool comes_true(const std::function<bool()>& condition) {
+  const auto deadline = Clock::now() + 10s;
+  while (!condition()) {
+    if (Clock::now() > deadline) return false;
+    std::this_thread::sleep_for(1ms);
+  }
+  return true;
+}
+
+// A writer that has written 1500 of 1600 events.
+struct BusyWriter {
+  BusyWriter() {
+    std::filesystem::create_directory(data);
+    writer.emplace(AuditDatabase(file, test_owner), AuditWriter::Options{.retry = milliseconds(20)},
+                   told.teller());
+    REQUIRE(writer->catch_up(part(events, 0, 1500)).empty());
+    REQUIRE(comes_true([&] { return writer->holds(audit::Sequence(1500)); }));
+  }
+  void record_the_rest() {
+    for (const audit::Event& event : part(events, 1500, 1600)) writer->record(event);
+  }
+
+  AuditFolder folder;
+  std::string data = folder.path() / "data", file = data + "/audit.db";
+  std::vector<audit::Event> events = events_for_tests(1600);
+  Told told;
+  std::optional<AuditWriter> writer;
+};
+
+TEST_CASE_FIXTURE(BusyWriter, "files that are taken away are written again with the whole trail") {
+  namespace fs = std::filesystem;
+  SUBCASE("all are deleted") {
+    for (const char* suffix : {"-shm", "-wal", ""}) fs::remove(file + suffix);
+  }
+  SUBCASE("the database is deleted") { fs::remove(file); }
+  SUBCASE("the -wal file is deleted") { fs::remove(file + "-wal"); }
+  SUBCASE("the -shm file is deleted") { fs::remove(file + "-shm"); }
+  SUBCASE("the database is renamed") {
+    fs::rename(file, file + ".old");
+    REQUIRE(told.hears("written the whole trail there again"));
+    CHECK(whole_upto(file + ".old") == 1500);
+  }
+  SUBCASE("another file takes its place") {
+    std::ofstream(file + ".other") << "notes";
+    fs::rename(file + ".other", file);
+    REQUIRE(told.hears("is now " + file + ".found-1"));
+    CHECK(fs::file_size(file + ".found-1") == 5);
+  }
+  record_the_rest();
+  CHECK(told.hears("written the whole trail there again"));
+  REQUIRE(comes_true([&] { return writer->holds(audit::Sequence(1600)); }));
+  CHECK(writer->status().restored > 0);
+  CHECK(writer->status().problem.empty());
+  CHECK(whole_upto(file) == 1600);
+  writer.reset();
+  CHECK(whole_upto(file) == 1600);
+}
+
+TEST_CASE_FIXTURE(BusyWriter, "without its directory the writer holds nothing, and waits") {
+  std::filesystem::rename(data, data + ".old");
+  CHECK(!writer->holds(audit::Sequence(1)));
+  std::filesystem::create_directory(data);
+  REQUIRE(told.hears("the directory of " + file));
+  record_the_rest();
+  CHECK(!writer->status().problem.empty());
+  CHECK(std::filesystem::is_empty(data));
+  std::filesystem::rename(data + ".old", data);
+  REQUIRE(comes_true([&] { return writer->holds(audit::Sequence(1600)); }));
+  CHECK(whole_upto(file) == 1600);
+}
+
+TEST_CASE_FIXTURE(BusyWriter, "another program may merge the -wal file, but not empty the files") {
+  Sqlite(file, Sqlite::Access::write, seconds(5)).run("PRAGMA wal_checkpoint(TRUNCATE)");
+  REQUIRE(comes_true([&] { return writer->holds(audit::Sequence(1500)); }));
+  CHECK(writer->status().restored == 0);
+  std::filesystem::resize_file(file, 0);
+  CHECK(!writer->holds(audit::Sequence(1)));
+  REQUIRE(told.hears("another program has overwritten it"));
+  CHECK(!writer->holds(audit::Sequence(1)));
+}
 
 AuditDatabase impatient(const std::string& file) {
   return {file, test_owner, {.patience = milliseconds(1)}};
