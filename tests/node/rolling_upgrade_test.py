@@ -5,10 +5,13 @@ The programs lie beside the checkout in ../shared/released; without them the tes
 """
 
 import pathlib
+import random
 import sys
 
 from groups_test import Appends, is_ready, started, voters_of  # sets the path for cluster.py
 from cluster import TOKEN, Ctl, until
+from files_test import arrives, fetch, index, owners, shared
+from guests_test import Full, Poster
 from keys_test import transact
 from members_test import stop
 from node_test import ask, check, report
@@ -95,6 +98,52 @@ def check_same_level(build, released):
         check(len(keys) == 200 and listed(place) == keys, "all keys keep their ETags")
 
 
+def exchange_files(cluster, step):
+    """Every member downloads a new file of the next one, so that both versions send and receive."""
+    for source, node in ((1, 2), (2, 3), (3, 1)):
+        name, content = f"{step}-of-{source}", random.randbytes(2_000_000)
+        (shared(cluster, source) / name).write_bytes(content)
+        check(until(lambda: index(cluster, source).status == 200 and owners(cluster, node, f"name={name}") == [source]),
+              f"member {node} finds {name}")
+        fetch(cluster, node, name)
+        arrives(cluster, node, name, content, name)
+
+
+def check_services(build, released, mode):
+    """The election, the message log and file sharing stay in use, and each member returns to a backlog."""
+    with Full(released / "lockstepd", released / "lockstepctl", released, mode) as cluster:
+        check(until(lambda: all(map(is_ready, cluster.api.values()))), "the cluster is founded", cluster.log(1)[-600:])
+        epochs = [cluster.guard("bed")]
+        with Appends(list(cluster.api.values())) as load, Poster(cluster) as poster:
+            for step, (programs, node) in enumerate(((build, 1), (build, 3), (build, 2), (released, 3))):
+                stop(cluster, node)
+                other = cluster.api[node % 3 + 1]
+                for n in range(20):
+                    once = {"Idempotency-Key": f"8.{20 * step + n + 1}"}
+                    check(until(lambda: ask(other, "POST", "/v1/messages", "x" * 60_000, once).status == 200),
+                          "a large message is posted")
+                cluster.program = str(programs / "lockstepd")
+                cluster.start(node)
+                check(until(lambda: all(map(is_ready, cluster.api.values()))), f"member {node} is back")
+                check(until(lambda: new_ctl(build, cluster)("ready", "--restart").code == 0),
+                      "members of both versions allow the next restart")
+                exchange_files(cluster, step)
+                poster.goes_on()
+                check(load.go_on(), "members of both versions serve clients")
+                epochs.append(cluster.guard("bed"))
+        check(0 < epochs[0] and epochs == sorted(epochs), "guarded writes succeed, and no token goes back", epochs)
+
+        def has_all(node):
+            texts = [text for _, _, text in cluster.messages(node)]
+            numbers = [int(text) for text in texts if text.isdigit()]
+            return numbers[:poster.done] == list(range(1, poster.done + 1)) and len(texts) == len(numbers) + 80
+
+        for node in cluster.api:
+            check(until(lambda: has_all(node)), f"{mode}: member {node} has every message once, and in order")
+            check("holds no message" not in cluster.log(node), f"member {node} understood every message")
+            check("byzantine_detected" not in cluster.log(node), "nobody is taken for a liar")
+
+
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
     archives = [RELEASED / release / "programs.tar.xz" for release in ("18bf908", "c045483", "d64806e")]
@@ -106,6 +155,9 @@ def main():
                          (check_same_level, level_6)):
         with unpacked(archive) as released:
             one(build, released)
+    for mode in ("replicated", "multicast"):
+        with unpacked(level_6) as released:
+            check_services(build, released, mode)
     return report()
 
 
