@@ -65,7 +65,7 @@ void HealthReporter::judge_followers(Instant now, const raft::Raft& raft, Histor
     const bool is_near =
         is_among(report.caught_up, seat) && progress.match.value() >= overdue.value_or(0);
     const bool keeps_up = groups::is_among(report.heard, node) && recent &&
-                          progress.sending == raft::Sending::replicate &&
+                          progress.sending != raft::Sending::snapshot &&
                           progress.match.value() >= *recent;
     if (node == raft.self() || is_near || keeps_up) counted.push_back(seat);
   }

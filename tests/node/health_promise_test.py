@@ -4,7 +4,6 @@
 Each seed chooses a cluster and its faults. The highest figure of any member is then put to the test.
 """
 
-import itertools
 import pathlib
 import random
 import sys
@@ -14,14 +13,16 @@ import time
 from health_test import fault, health_at  # sets the path for cluster.py
 from cluster import until
 from guests_test import Full
-from node_test import ask, check, report
+from node_test import ask, check, report, settle
 
 DETECTION_SECONDS = 5  # the documented delay at this election timeout, and a margin
 SETUPS = ("store", "sharded", "services", "byzantine")
 
 
-def inject(cluster, chance):
-    node, peer = chance.sample(sorted(cluster.processes), 2)
+def inject(cluster, chance, leader):
+    """Most faults spare the leader, because a member that is cut off from it promises nothing."""
+    spared = {leader} if chance.random() < 0.8 else set()
+    node, peer = chance.sample(sorted(set(cluster.processes) - spared), 2)
     what = chance.choice([{"disk_delay_ms": 60_000}, {"disk_delay_ms": 1500}, {"disk_delay_ms": 100}, None,
                           *({"peer": peer, "direction": way, "cut": True} for way in ("in", "out", "both")),
                           {"peer": peer, "direction": "both", "delay_ms": chance.choice([50, 900])}])
@@ -42,7 +43,7 @@ def trial(build, folder, seed):
     """Returns whether there was a promise to test."""
     chance = random.Random(seed)
     setup = SETUPS[seed % len(SETUPS)]
-    size = 7 if setup == "byzantine" else chance.choice([3, 5, 5, 5])
+    size = 7 if setup == "byzantine" else chance.choice([3, 5, 5, 7])
     more = ["--election.quorum", "byzantine", "--election.f", "2"] if setup == "byzantine" else []
     cluster = Full(build / "lockstepd", build / "lockstepctl", folder, size=size, more=more)
     has_services = setup in ("services", "byzantine")
@@ -51,18 +52,18 @@ def trial(build, folder, seed):
     with cluster:
         check(until(lambda: all(health_at(cluster, node).get("healthy") for node in cluster.api), 60),
               f"seed {seed}: the cluster becomes healthy", health_at(cluster, 1))
-        faults = [inject(cluster, chance) for _ in range(chance.choice([1, 1, 2, 3] if size > 3 else [1]))]
+        leader = settle(cluster)
+        faults = [inject(cluster, chance, leader) for _ in range(chance.randint(1, size // 2))]
         is_idle, end = chance.random() < 0.5, time.monotonic() + DETECTION_SECONDS
         while time.monotonic() < end:
             if not is_idle:
                 ask(cluster.api[chance.choice(sorted(cluster.processes))], "PUT", "/v1/kv/k?forward=1", timeout=0.5)
             time.sleep(0.1)
         figure = max(health_at(cluster, node).get("failures_tolerated") or 0 for node in cluster.processes)
-        # Members that a fault has touched are the least harmful to lose.
+        # Members that a fault has touched are the least harmful to lose, and the leader is the most harmful.
         touched = {node for node, _ in faults} | {what.get("peer") for _, what in faults if what}
-        choices = list(itertools.combinations(sorted(cluster.processes), figure))
-        fewest = min(len(touched.intersection(one)) for one in choices)
-        victims = chance.choice([one for one in choices if len(touched.intersection(one)) == fewest])
+        order = chance.sample(sorted(cluster.processes), len(cluster.processes))
+        victims = sorted(order, key=lambda node: (node in touched, node != leader))[:figure]
         print(f"seed {seed}: {setup} of {size}, faults {faults}, figure {figure}, stopping {victims}", flush=True)
         for node in victims:
             cluster.kill(node)
