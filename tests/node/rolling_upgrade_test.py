@@ -4,6 +4,7 @@
 The programs lie beside the checkout in ../shared/released; without them the test is skipped.
 """
 
+import functools
 import pathlib
 import random
 import sys
@@ -109,24 +110,31 @@ def exchange_files(cluster, step):
         arrives(cluster, node, name, content, name)
 
 
+def post_large(place, step):
+    for n in range(20):
+        once = {"Idempotency-Key": f"8.{20 * step + n + 1}"}
+        post = functools.partial(ask, place, "POST", "/v1/messages", "x" * 60_000, once)
+        check(until(lambda: post().status == 200), "a large message is posted", post())
+
+
 def check_services(build, released, mode):
-    """The election, the message log and file sharing stay in use, and each member returns to a backlog."""
-    with Full(released / "lockstepd", released / "lockstepctl", released, mode) as cluster:
+    """The election, the message log and file sharing stay in use, and one member returns to the release."""
+    shards = ("--groups.shards", "=a,m=b")
+    with Full(released / "lockstepd", released / "lockstepctl", released, mode, more=shards) as cluster:
         check(until(lambda: all(map(is_ready, cluster.api.values()))), "the cluster is founded", cluster.log(1)[-600:])
         epochs = [cluster.guard("bed")]
         with Appends(list(cluster.api.values())) as load, Poster(cluster) as poster:
             for step, (programs, node) in enumerate(((build, 1), (build, 3), (build, 2), (released, 3))):
                 stop(cluster, node)
-                other = cluster.api[node % 3 + 1]
-                for n in range(20):
-                    once = {"Idempotency-Key": f"8.{20 * step + n + 1}"}
-                    check(until(lambda: ask(other, "POST", "/v1/messages", "x" * 60_000, once).status == 200),
-                          "a large message is posted")
+                if mode == "replicated":  # in the other mode, a post needs every member
+                    post_large(cluster.api[node % 3 + 1], step)
                 cluster.program = str(programs / "lockstepd")
                 cluster.start(node)
                 check(until(lambda: all(map(is_ready, cluster.api.values()))), f"member {node} is back")
                 check(until(lambda: new_ctl(build, cluster)("ready", "--restart").code == 0),
                       "members of both versions allow the next restart")
+                if mode == "multicast":
+                    post_large(cluster.api[node], step)
                 exchange_files(cluster, step)
                 poster.goes_on()
                 check(load.go_on(), "members of both versions serve clients")
