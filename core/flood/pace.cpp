@@ -80,11 +80,11 @@ std::vector<Pace::Asked> Pace::arrived(Instant now, const FileId& file, std::uin
   if (request.measures && is_full) {
     for (auto earlier = asked_.begin(); earlier != first; ++earlier) earlier->overtaken = true;
     measure(now - request.at, request.depth);
-  } else if (request.measures) {
-    // A short chunk does not show that a full one would arrive in time.
-    slowest_ = std::max(slowest_, now - request.at);
-    if (window_ < std::min(first_window, largest_window_)) ++window_;
+  } else if (request.measures && window_ < std::min(first_window, largest_window_)) {
+    ++window_;  // no further: a short chunk does not show that a full one would arrive in time
   }
+  // Only a wait without progress makes the timeout longer, not a wait behind other chunks.
+  if (request.measures) slowest_ = std::max(slowest_, now - request.since);
   // The earlier requests for this chunk stay, because their answers may still come.
   const auto last = std::find_if(asked_.rbegin(), asked_.rend(), request_for(file, number));
   asked_.erase(std::next(last).base());
@@ -94,7 +94,7 @@ std::vector<Pace::Asked> Pace::arrived(Instant now, const FileId& file, std::uin
 void Pace::measure(Duration round_trip, std::uint32_t depth) {
   round_trip = std::max(round_trip, nanoseconds(1));
   doublings_ = 0;
-  slowest_ = std::max(round_trip, (slowest_ * 3 + round_trip) / 4);
+  slowest_ = std::min(slowest_, (slowest_ * 3 + round_trip) / 4);
   if (depth == 1 || unloaded_ == Duration(0) || round_trip < unloaded_) unloaded_ = round_trip;
   const Duration allowed = unloaded_ + std::max(unloaded_, least_queueing);
   const std::int64_t fitting = (allowed * depth).ns() / round_trip.ns();

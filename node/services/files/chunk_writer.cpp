@@ -4,7 +4,22 @@
 #include <utility>
 #include <vector>
 
+#include "node/services/files/hashing.hpp"
+
 namespace lockstep::node {
+namespace {
+
+// False: there is no room.
+bool verify_and_write(ChunkWriter::Arrival& arrival) {
+  arrival.hash = fast_sha256(arrival.bytes);
+  if (arrival.hash != arrival.wanted) return true;
+  PartialFile& part = arrival.download->part;
+  const auto written = part.write(std::uint64_t{arrival.number} * flood::chunk_size, arrival.bytes);
+  if (written == PartialFile::Written::failed) arrival.failure = part.failure();
+  return written != PartialFile::Written::no_room;
+}
+
+}  // namespace
 
 void ChunkWriter::add(Arrival arrival) {
   const bool waits = std::any_of(arrivals_.begin(), arrivals_.end(), [&](const auto& each) {
@@ -23,7 +38,7 @@ void ChunkWriter::resume() {
 void ChunkWriter::retry() { start(); }
 
 void ChunkWriter::start() {
-  constexpr std::size_t most_at_once = 16;  // chunks
+  constexpr std::size_t most_at_once = 8;  // chunks; the next ones are asked for meanwhile
   if (is_busy_) return;
   const auto batch = std::make_shared<std::vector<std::shared_ptr<Arrival>>>();
   for (std::size_t next = written_; next < arrivals_.size() && batch->size() < most_at_once &&
@@ -36,11 +51,7 @@ void ChunkWriter::start() {
   worker_.give(
       [batch, done] {
         for (const auto& each : *batch) {
-          PartialFile& part = each->download->part;
-          const auto written =
-              part.write(std::uint64_t{each->number} * flood::chunk_size, each->bytes);
-          if (written == PartialFile::Written::no_room) return;
-          if (written == PartialFile::Written::failed) each->failure = part.failure();
+          if (!verify_and_write(*each)) return;
           ++*done;
         }
       },

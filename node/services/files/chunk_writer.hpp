@@ -1,4 +1,4 @@
-// ChunkWriter: writes verified chunks into their partial files, on a thread of its own.
+// ChunkWriter: hashes chunks and writes the right ones to their files, on a thread of its own.
 //
 // The machine hears of a chunk only after it is written, so its windows also limit the chunks that
 // wait here. A chunk that finds no room waits until retry() succeeds.
@@ -34,7 +34,9 @@ class ChunkWriter {
     std::uint32_t number = 0;
     std::string bytes;
     Instant at;
-    std::string failure;  // why it could not be written; empty: it was
+    Hash wanted;               // by the manifest
+    Hash hash = {};            // of the bytes, which are written only if it is the wanted one
+    std::string failure = {};  // why they could not be written
   };
 
   // `on_progress` is called when there may be something to take.

@@ -149,11 +149,13 @@ void FilesDriver::inspect_later() {
 void FilesDriver::inspect_folder() {
   if (std::exchange(inspects_folder_, true)) return;
   const auto found = std::make_shared<std::optional<FileIdentity>>();
-  reader_.give([this, found] { *found = file_store_.identity(); },
-               [this, found] {
-                 inspects_folder_ = false;
-                 if (std::exchange(folder_, *found) != *found && replaced_) replaced_();
-               });
+  // The reader also closes the served files, which are then opened by their names again.
+  reader_.give(
+      [this, found, closed = std::exchange(served_, {})] { *found = file_store_.identity(); },
+      [this, found] {
+        inspects_folder_ = false;
+        if (std::exchange(folder_, *found) != *found && replaced_) replaced_();
+      });
 }
 
 void FilesDriver::inspect_downloads() {
@@ -228,20 +230,15 @@ bool FilesDriver::deliver(NodeId from, std::string_view bytes) {
 
 // The machine also hears of a chunk that it does not keep, which frees room in the window.
 void FilesDriver::take_chunk(NodeId from, const ChunkMessage& chunk) {
-  flood::Content content;
   if (machine().transfers().wants(from, chunk.file, chunk.number)) {
     const std::shared_ptr<Download> download = download_of(chunk.file);
     check(download != nullptr, "a fetch with a manifest has a download");
-    content.known = {fast_sha256(chunk.content), static_cast<std::uint32_t>(chunk.content.size())};
-    if (content.known->hash == fetching(download->part.title())->manifest.chunks[chunk.number]) {
-      ++counts_.chunks_received;
-      counts_.bytes_received += chunk.content.size();
-      return writer_.add(
-          {from, download, chunk.number, std::string(chunk.content), net::now(), {}});
-    }
+    if (chunk.content.size() == flood::size_of_chunk(download->part.size(), chunk.number))
+      return writer_.add({from, download, chunk.number, std::string(chunk.content), net::now(),
+                          fetching(download->part.title())->manifest.chunks[chunk.number]});
     ++counts_.false_chunks;
   }
-  receive(from, flood::Chunk{chunk.file, chunk.number, std::move(content)});
+  receive(from, flood::Chunk{chunk.file, chunk.number, {}});
 }
 
 // While chunks cannot be written or logged, the machine asks for no more and blames no source.
@@ -257,9 +254,14 @@ void FilesDriver::take_written() {
       continue;
     }
     flood::Content content;
-    content.known = {fetching(download->part.title())->manifest.chunks[arrival->number],
-                     static_cast<std::uint32_t>(arrival->bytes.size())};
-    outcomes_[download->part.title()].senders.insert(arrival->from);
+    content.known = {arrival->hash, static_cast<std::uint32_t>(arrival->bytes.size())};
+    if (arrival->hash == arrival->wanted) {
+      ++counts_.chunks_received;
+      counts_.bytes_received += arrival->bytes.size();
+      outcomes_[download->part.title()].senders.insert(arrival->from);
+    } else {
+      ++counts_.false_chunks;
+    }
     receive(arrival->from, flood::Chunk{download->id, arrival->number, std::move(content)});
   }
   if (writer_.is_full() && !is_paused_) ++counts_.lost;

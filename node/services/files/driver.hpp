@@ -3,7 +3,7 @@
 // The machine decides by hashes and sizes; the bytes pass by it, from the shared folder into a
 // message and from a message, hashed and found right, to their place in a file on its way. A record
 // that says what is in a file goes into the log when the file is synced: a worker does that, many
-// chunks at a time, and what comes behind waits. After the start, only workers touch the shared
+// chunks at a time, and what comes behind waits. After the start, only workers wait for the shared
 // folder, so a slow or hung disk delays no other service.
 #pragma once
 
@@ -132,6 +132,7 @@ class FilesDriver final : public ServiceDriver<flood::Flood> {
     std::optional<flood::Listing> offered = {};
     std::shared_ptr<Download> download = nullptr;  // if it is not offered
     // What the reader found.
+    OpenFile opened = nullptr;  // if it is offered
     std::string message = {};
     std::size_t size = 0;  // 0: it cannot be read
     std::optional<FileStamp> stamp = {};
@@ -168,6 +169,8 @@ class FilesDriver final : public ServiceDriver<flood::Flood> {
   // uploads.cpp
   void send_own_hit(NodeId to, flood::Hit&& hit);
   void upload(NodeId to, const flood::FileId& file, std::uint32_t number);
+  [[nodiscard]] bool upload_from_memory(NodeId to, const flood::Listing& listing,
+                                        std::uint32_t number);
   void read_uploads();
   void read_upload(Upload& upload) const;
   void send_upload(const Upload& upload);
@@ -204,8 +207,10 @@ class FilesDriver final : public ServiceDriver<flood::Flood> {
   bool is_moving_ = false;  // the wave under way may copy or hash a whole file
 
   std::deque<Upload> uploads_;
-  bool is_uploading_ = false;  // the reader has the first of them
-  std::string latest_upload_;  // the name of its file
+  bool is_uploading_ = false;                 // the reader has the first of them
+  std::string latest_upload_;                 // the name of its file
+  std::map<flood::FileId, OpenFile> served_;  // that the reader opened since the latest inspection
+  std::string message_;
 
   bool subfolders_ = false;
   Counts counts_;

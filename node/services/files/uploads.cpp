@@ -1,4 +1,8 @@
 // FilesDriver: what leaves this member. The reader looks at a file before anybody hears of it.
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <sys/uio.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -14,6 +18,22 @@ constexpr std::uint64_t asked_at_a_time = 4;
 constexpr std::size_t uploads_at_a_time = 8;  // chunks that are read and sent in one turn
 // What waits beyond these limits is dropped, as if it were lost on the way.
 constexpr std::size_t most_waiting_uploads = 4096, most_waiting_looks = 1024;
+
+constexpr std::size_t most_served = 16;  // files that are kept open
+
+// Reads only what the kernel has in memory, and returns the file's stamp. Nothing: the read would
+// have to wait for the disk, or the file system cannot tell.
+std::optional<FileStamp> read_cached(const Descriptor& file, std::uint64_t offset, iovec into) {
+  constexpr unsigned wanted = STATX_SIZE | STATX_MTIME | STATX_INO;
+  struct statx about {};
+  if (::preadv2(file.fd(), &into, 1, static_cast<off_t>(offset), RWF_NOWAIT) !=
+          static_cast<ssize_t>(into.iov_len) ||
+      ::statx(file.fd(), "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC, wanted, &about) != 0)
+    return std::nullopt;
+  return FileStamp{about.stx_size,
+                   about.stx_mtime.tv_sec * std::int64_t{1'000'000'000} + about.stx_mtime.tv_nsec,
+                   about.stx_ino};
+}
 
 }  // namespace
 
@@ -68,11 +88,28 @@ void FilesDriver::upload(NodeId to, const flood::FileId& file, std::uint32_t num
   if (listing != nullptr) {
     next.offered = *listing;
     latest_upload_ = listing->title;
+    if (uploads_.empty() && upload_from_memory(to, *listing, number)) return;
   } else {
     next.download = download_of(file);
   }
   uploads_.push_back(std::move(next));
   read_uploads();
+}
+
+// Saves two changes of thread for most chunks. False: the reader has to do it.
+bool FilesDriver::upload_from_memory(NodeId to, const flood::Listing& listing,
+                                     std::uint32_t number) {
+  const auto file = served_.find(listing.file);
+  if (file == served_.end() || reader_.delay() > pause_after_) return false;
+  const std::size_t size = flood::size_of_chunk(listing.size, number);
+  message_.clear();
+  const auto stamp = read_cached(*file->second, std::uint64_t{number} * flood::chunk_size,
+                                 {write_chunk(listing.file, number, size, message_), size});
+  if (!stamp || hashed_.state_of(listing, *stamp) == HashedFiles::State::changed) return false;
+  ++counts_.chunks_sent;
+  counts_.bytes_sent += size;
+  carry(to, net::Channel::bulk, message_);
+  return true;
 }
 
 void FilesDriver::read_uploads() {
@@ -107,6 +144,7 @@ void FilesDriver::read_upload(Upload& upload) const {
   if (read_at(*file, std::uint64_t{upload.number} * flood::chunk_size, into, size))
     upload.size = size;
   upload.stamp = FileStore::stamp_of(*file);
+  if (upload.offered) upload.opened = file;
 }
 
 void FilesDriver::send_upload(const Upload& upload) {
@@ -114,6 +152,8 @@ void FilesDriver::send_upload(const Upload& upload) {
     ++counts_.unreadable;
     return ServiceDriver::send(upload.to, flood::NotHere{upload.file, upload.number});
   }
+  if (upload.opened && served_.size() < most_served)
+    served_.try_emplace(upload.file, upload.opened);
   ++counts_.chunks_sent;
   counts_.bytes_sent += upload.size;
   carry(upload.to, net::Channel::bulk, upload.message);
