@@ -7,8 +7,8 @@ the network may lose, duplicate and reorder messages.
 
 from dataclasses import dataclass, field
 
-from lockstep_machine import (Done, Found, Fuzzing, Get, Machine, NodeId, Put, Register, on_message, on_record,
-                              on_request, on_timer, seconds)
+from lockstep import Fuzzing, Machine, NodeId, on_message, on_record, on_request, on_timer, seconds
+from lockstep.services import Done, Found, Get, Put, Register
 
 
 @dataclass

@@ -7,8 +7,8 @@ Heartbeats take the place of the paper's master, so a partition, a pause or a re
 
 from dataclasses import dataclass
 
-from lockstep_machine import (Append, Cas, Delete, Fuzzing, Get, KeyValueStore, Machine, NodeId, Operation, Put,
-                              Redirect, Result, ms, on_message, on_request, on_timer)
+from lockstep import Fuzzing, Machine, NodeId, ms, on_message, on_request, on_timer
+from lockstep.services import Append, Cas, Delete, Get, KeyValueStore, Operation, Put, Redirect, Result
 
 MAX_DELAY = ms(100)  # of a message
 HEARTBEAT = ms(200)

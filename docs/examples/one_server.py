@@ -1,6 +1,7 @@
 """A durable key-value store on n1. The other nodes only redirect clients."""
 
-from lockstep_machine import Cas, Get, KeyValueStore, Machine, NodeId, Put, Redirect, Result, on_record, on_request
+from lockstep import Machine, NodeId, on_record, on_request
+from lockstep.services import Cas, Get, KeyValueStore, Put, Redirect, Result
 
 
 class OneServer(Machine):

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from lockstep_machine import Cluster, Machine, NodeId, invariant, on_message, on_record, on_request, sometimes
+from lockstep import Cluster, Machine, NodeId, invariant, on_message, on_record, on_request, sometimes
 
 
 @dataclass

@@ -7,8 +7,8 @@ and reorder messages.
 
 from dataclasses import dataclass
 
-from lockstep_machine import (Cluster, ConsensusCheck, Machine, NodeId, eventually, ms, on_message, on_record,
-                              on_request, on_timer)
+from lockstep import Cluster, Machine, NodeId, eventually, ms, on_message, on_record, on_request, on_timer
+from lockstep.checks import ConsensusCheck
 
 Ballot = tuple[int, int]  # a round, and the proposer's ID to break ties
 

@@ -7,8 +7,8 @@ Any two quorums share an honest node, so a faulty leader cannot obtain certifica
 
 from dataclasses import dataclass
 
-from lockstep_machine import (Byzantine, ByzantineMachine, Duration, Fuzzing, NodeId, Signed, ms, on_message, on_timer,
-                              seconds)
+from lockstep import Duration, Fuzzing, NodeId, ms, on_message, on_timer, seconds
+from lockstep.byzantine import Byzantine, ByzantineMachine, Signed
 
 
 @dataclass

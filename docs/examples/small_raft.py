@@ -9,8 +9,10 @@ import pathlib
 from dataclasses import dataclass
 from typing import Any
 
-from lockstep_machine import (AddVoter, Compact, Fuzzing, Get, KeyValueStore, Machine, NodeId, Put, RaftCheck, Redirect,
-                              RemoveVoter, TransferLeadership, ms, on_message, on_request, on_timer, raft, seconds)
+from lockstep import Fuzzing, Machine, NodeId, ms, on_message, on_request, on_timer, raft, seconds
+from lockstep.adapters import AddVoter, Compact, RemoveVoter, TransferLeadership
+from lockstep.checks import RaftCheck
+from lockstep.services import Get, KeyValueStore, Put, Redirect
 
 
 @dataclass

@@ -8,7 +8,7 @@ In the paper, death is final. Here a node can refute its death too, so that it r
 from dataclasses import dataclass
 from enum import IntEnum
 
-from lockstep_machine import Cluster, Fuzzing, Machine, NodeId, at_end, eventually, ms, on_message, on_timer
+from lockstep import Cluster, Fuzzing, Machine, NodeId, at_end, eventually, ms, on_message, on_timer
 
 PERIOD = ms(200)
 PING_TIMEOUT = ms(50)

@@ -7,7 +7,8 @@ be Byzantine. As in the paper, links are reliable and nodes do not restart. Line
 
 from dataclasses import dataclass
 
-from lockstep_machine import Byzantine, ByzantineMachine, NodeId, Signed, ms, on_message, on_timer
+from lockstep import NodeId, ms, on_message, on_timer
+from lockstep.byzantine import Byzantine, ByzantineMachine, Signed
 
 
 @dataclass(frozen=True)

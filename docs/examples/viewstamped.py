@@ -8,8 +8,9 @@ Nodes may crash and restart, and the network may lose, duplicate and reorder mes
 
 from dataclasses import dataclass
 
-from lockstep_machine import (Append, Cas, Delete, Fuzzing, Get, KeyValueStore, LogCheck, Machine, NodeId, Operation,
-                              Put, Redirect, Result, ms, on_message, on_record, on_request, on_timer, seconds)
+from lockstep import Fuzzing, Machine, NodeId, ms, on_message, on_record, on_request, on_timer, seconds
+from lockstep.checks import LogCheck
+from lockstep.services import Append, Cas, Delete, Get, KeyValueStore, Operation, Put, Redirect, Result
 
 HEARTBEAT = ms(150)
 VIEW_TIMEOUT = ms(500)

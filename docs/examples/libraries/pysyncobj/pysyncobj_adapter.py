@@ -11,9 +11,10 @@ from pathlib import Path
 from typing import Any
 from zlib import crc32
 
-from lockstep_machine import (Append, Binary, Cas, Compact, Fuzzing, Get, KeyValueStore, Library, Machine, NodeId,
-                              Put, RaftCheck, Result, ms, on_message, on_request, on_timer, raft,
-                              replace_clocks_and_randomness, seconds)
+from lockstep import Fuzzing, Machine, NodeId, ms, on_message, on_request, on_timer, raft, seconds
+from lockstep.adapters import Binary, Compact, Library, replace_clocks_and_randomness
+from lockstep.checks import RaftCheck
+from lockstep.services import Append, Cas, Get, KeyValueStore, Put, Result
 
 warnings.simplefilter("ignore", FutureWarning)  # about the library's use of gzip
 replace_clocks_and_randomness()  # before the library is imported
