@@ -6,7 +6,9 @@
 #include <vector>
 
 #include "sim/protocols/advanced_bully/format.hpp"
+#include "sim/protocols/advanced_bully/progress.hpp"
 #include "sim/scenario/fault_estimates.hpp"
+#include "sim/world/fabric/fabric.hpp"
 #include "sim/world/random_faults/draw_members.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
 #include "sim/world/random_faults/sketch.hpp"
@@ -67,6 +69,24 @@ void draw_advanced_bully_settings(Sketch& sketch) {
   if (!dice.one_in(4))
     sketch.scenario["disk"]["latency"] =
         draw_latency_up_to(dice, sketch.owes ? room / 2 : silence * 2);
+  if (!dice.one_in(4)) return;
+  // Narrow links. Where progress is owed, a large message still takes a small part of a round trip.
+  const Duration for_16_kib = sketch.owes ? room / 4 : dice.duration(room / 4, silence);
+  sketch.scenario["network"]["bandwidth"] =
+      std::to_string(std::int64_t{16} * 1024 * 8 * 1'000'000 / for_16_kib.ns() + 1) + " kbps";
+}
+
+// A burst of large values, which waits at narrow links and slow disks, and which new voters gather.
+void draw_backlog(Sketch& sketch) {
+  Dice& dice = sketch.dice;
+  const Duration from = sketch.calm * dice.between(1, 80) / 100;
+  const Duration gap = dice.duration(sketch.stage.beat / 50, sketch.stage.beat);
+  const Duration until = std::min(sketch.calm, from + gap * dice.between(2, 40));
+  if (from + gap >= until) return;
+  sketch.scenario["faults"].push_back({{"every", to_text(gap)},
+                                       {"from", to_text(from)},
+                                       {"until", to_text(until)},
+                                       {"act_large", "all"}});
 }
 
 // Other lists end the office, in a moment that faults at random instants seldom hit: then the
@@ -86,12 +106,17 @@ void draw_crash_while_moving(Sketch& sketch) {
   faults.push_back({{"after", "0 s"}, {"until", until}, {"crash", "all"}, {"for", down}});
 }
 
-// Nothing here is turned away by a full disk: what cannot be written is not said.
+void draw_advanced_bully_workload(Sketch& sketch) {
+  draw_crash_while_moving(sketch);
+  if (sketch.dice.one_in(3)) draw_backlog(sketch);
+  if (sketch.dice.one_in(2)) draw_lasting_fault(sketch, {"act"}, action_owed);
+}
+
 std::vector<FaultKind> advanced_bully_survives() {
-  auto kinds = usual({"partition", "cut",        "isolate",   "swizzle", "clog",      "lose",
-                      "duplicate", "corrupt",    "reorder",   "delay",   "slow_link", "throttle",
-                      "slow_disk", "stall_disk", "fail_sync", "flip",    "misdirect", "crash",
-                      "pause",     "clock",      "heal",      "restart"});
+  auto kinds = usual({"partition", "cut",        "isolate",   "swizzle",   "clog",      "lose",
+                      "duplicate", "corrupt",    "reorder",   "delay",     "slow_link", "throttle",
+                      "slow_disk", "stall_disk", "full_disk", "fail_sync", "flip",      "misdirect",
+                      "crash",     "pause",      "clock",     "heal",      "restart"});
   for (const char* verb : {"start_election", "hand_over", "act"}) kinds.push_back(told(verb));
   for (const FaultKind& kind : usual({"traitor", "twins"})) kinds.push_back(kind);
   kinds.push_back({"checkpoint", draw_nodes, Lasts::no, {}});
@@ -110,6 +135,18 @@ bool elects_without(const Scenario& scenario, std::size_t lost) {
   return left >= table.threshold();
 }
 
+// Every large value goes to all members over the leader's link.
+Duration time_for_backlog(const Scenario& scenario) {
+  std::uint64_t bytes = 0;
+  const auto& bandwidth = scenario.network.bandwidth;
+  for (const Fault& fault : scenario.faults) {
+    const auto* tell = std::get_if<Tell>(&fault.action);
+    if (tell != nullptr && tell->verb == "act_large")
+      bytes += static_cast<std::uint64_t>(strikes_of(fault)) * scenario.nodes * large_action_bytes;
+  }
+  return bandwidth ? transmission_time(bytes, *bandwidth) : Duration();
+}
+
 // Whoever is passed over may be the only one that can win, until the cool-down is over.
 std::optional<Duration> owes_advanced_bully(const Scenario& scenario, const Harms& harms) {
   const advanced_bully::Config config = advanced_bully_settings(scenario);
@@ -125,19 +162,30 @@ std::optional<Duration> owes_advanced_bully(const Scenario& scenario, const Harm
     return std::nullopt;
   const Duration round = config.answer_timeout + config.coordinator_timeout;
   return config.election_timeout * 2 + config.cool_down + config.lease.length + round * 6 +
-         (message + disk) * 10 + harms.late;
+         (message + disk) * 10 + harms.late + time_for_backlog(scenario);
 }
 
 }  // namespace
 
+// A stalled disk is noticed first, and a leader that hears nobody lets its lease run out.
+std::optional<Duration> action_owed(const Scenario& scenario, const Harms& harms) {
+  Harms as_if_down = harms;
+  as_if_down.one_way = false;
+  const auto election = owes_advanced_bully(scenario, as_if_down);
+  if (!election || !elects_without(scenario, harms.nodes.size() + harms.somebody + harms.spoilt))
+    return std::nullopt;
+  const advanced_bully::Config config = advanced_bully_settings(scenario);
+  if (config.mode == quorum::Mode::none || config.mode == quorum::Mode::degraded)
+    return std::nullopt;
+  return *election + disk_timeout(config) + config.lease.length + config.older_lease;
+}
+
 Attacks advanced_bully_attacks() {
   return {.survives = advanced_bully_survives(),
-          .unreachable = {{"forged", "the transport authenticates senders"},
-                          {"disk_full",
-                           "a node with a full disk stays silent instead of rejecting requests"}},
+          .unreachable = {{"forged", "the transport authenticates senders"}},
           .roles = {"coordinator", "follower"},
           .draw_settings = draw_advanced_bully_settings,
-          .draw_workload = draw_crash_while_moving,
+          .draw_workload = draw_advanced_bully_workload,
           .goes_on = elects_without,
           .owes = owes_advanced_bully,
           .chooses_culprits = true,

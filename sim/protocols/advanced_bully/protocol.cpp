@@ -11,6 +11,8 @@
 #include "sim/protocols/advanced_bully/format.hpp"
 #include "sim/protocols/advanced_bully/hospital.hpp"
 #include "sim/protocols/advanced_bully/leases.hpp"
+#include "sim/protocols/advanced_bully/progress.hpp"
+#include "sim/protocols/advanced_bully/resources.hpp"
 #include "sim/protocols/advanced_bully/rules.hpp"
 #include "sim/world/no_client.hpp"
 #include "sim/world/processor/signatures.hpp"
@@ -33,6 +35,7 @@ class ElectionWatch {
                simulated_keyring(scenario, NodeId(1)), scenario.nodes),
         lists_(scenario),
         leases_(scenario),
+        progress_(scenario, "act", action_owed),
         promised_(promised_table(scenario)),
         hand_over_(longest_hand_over(advanced_bully_settings(scenario))),
         seen_(scenario.nodes) {
@@ -48,6 +51,7 @@ class ElectionWatch {
     if (lists_.started(node, durable, wiped)) rules_.replaced(node);
     rules_.started(now, node, durable);
     deeds_.started(node, durable);
+    resources_.started(node);
     seen_[node.value() - 1] = {};
   }
 
@@ -74,6 +78,8 @@ class ElectionWatch {
       rules_.told_durable(node, durable->upto);
     const auto resigned_before = resigned_;
     for (const auto& effect : effects) look_at(now, node, effect);
+    progress_.judge(now, rules_.violations());
+    resources_.stepped(now, told_, node, event, effects, rules_.violations());
     asked_ += resigned_ != resigned_before && is_asked_to_hand_over(event);
     Seen& before = seen_[node.value() - 1];
     const Seen after{machine.role(), machine.leader(), machine.may_act(told_)};
@@ -133,11 +139,17 @@ class ElectionWatch {
 
   void add_witnesses(std::set<std::string>& witnesses) const {
     const std::pair<bool, const char*> seen[] = {
-        {changes_ > 0, "coordinator_changed"}, {two_, "two_coordinators"},
-        {failed_ > 0, "quorum_failed"},        {resigned_.has_value(), "handed_over"},
-        {predicted_ > 0, "failure_predicted"}, {offences_ > 0, "offender_found"},
-        {struck_ > 0, "offender_struck"},      {actions_ > 0, "action_taken"},
-        {refused_ > 0, "token_refused"},       {lists_.has_released(), "records_released"}};
+        {changes_ > 0, "coordinator_changed"},
+        {two_, "two_coordinators"},
+        {failed_ > 0, "quorum_failed"},
+        {resigned_.has_value(), "handed_over"},
+        {predicted_ > 0, "failure_predicted"},
+        {offences_ > 0, "offender_found"},
+        {struck_ > 0, "offender_struck"},
+        {actions_ > 0, "action_taken"},
+        {refused_ > 0, "token_refused"},
+        {lists_.has_released(), "records_released"},
+        {progress_.has_judged(), "progress_despite_fault"}};
     for (const auto& [was, name] : seen) {
       if (was) witnesses.insert(name);
     }
@@ -172,6 +184,7 @@ class ElectionWatch {
       deeds_.exempt(target.id);
       lists_.exempt(target.id);
       leases_.exempt(target.id);
+      resources_.exempt(target.id);
     }
   }
   static bool is_asked_to_hand_over(const Event<advanced_bully::Alphabet>& event) {
@@ -194,6 +207,8 @@ class ElectionWatch {
       if (resigned != nullptr && resigned->successor != nobody) resigned_ = now;
     } else if (const auto* notify = std::get_if<Notify<audit::What>>(&effect)) {
       look_at(now, node, notify->notice);
+    } else if (const auto* answer = std::get_if<Answer<advanced_bully::Reply>>(&effect)) {
+      if (std::holds_alternative<advanced_bully::Guarded>(answer->reply)) progress_.succeeded(now);
     }
   }
   void look_at(Instant now, NodeId node, const audit::What& what) {
@@ -217,7 +232,7 @@ class ElectionWatch {
     const Electorate everybody = electorate(promised_, roster, {});
     for (const EndpointSet& set : cluster.groups) {
       ElectionGroup& group = groups.emplace_back();
-      std::set<NodeId> members;
+      std::set<NodeId> members, with_room;
       for (const auto n : set) {
         const AdvancedBully& machine = *cluster.machines[n];
         const Seen& seen = seen_[n];
@@ -225,9 +240,13 @@ class ElectionWatch {
             roster.follows(machine.roster()))
           continue;
         group.members.push_back({NodeId(n + 1), machine.leader(), seen.acts});
-        if (lists_.has_vote(machine.self(), roster)) members.insert(NodeId(n + 1));
+        if (!lists_.has_vote(machine.self(), roster)) continue;
+        members.insert(NodeId(n + 1));
+        if (!resources_.is_full(NodeId(n + 1))) with_room.insert(NodeId(n + 1));
       }
       group.elects = !members.empty() && everybody.elects(members);
+      // A group that needs members with full disks may keep its leader, but need not have one.
+      if (group.elects && with_room != members && !everybody.elects(with_room)) groups.pop_back();
     }
     return groups;
   }
@@ -236,6 +255,8 @@ class ElectionWatch {
   AdvancedBullyDeeds deeds_;
   AdvancedBullyChanges lists_;
   LeaseWatch leases_;
+  ProgressRule progress_;
+  ResourceRules resources_;
   quorum::Table promised_;
   Instant told_;  // by the clock of the node that takes a step
   Duration hand_over_;
@@ -254,9 +275,10 @@ struct AdvancedBullyProtocol : WithoutClients {
   using Config = WithRosters<advanced_bully::Config>;
   using Operator = RosterOperator<Machine>;
   using Watch = ElectionWatch;
-  static constexpr HookSet hooks = {Hook::wiped,     Hook::cluster_operator, Hook::field,
-                                    Hook::released,  Hook::clock_tells,      Hook::elected,
-                                    Hook::note_quiet};
+  static constexpr HookSet hooks = {
+      Hook::wiped,      Hook::cluster_operator, Hook::field,
+      Hook::released,   Hook::clock_tells,      Hook::elected,
+      Hook::note_quiet, Hook::needs_room,       Hook::hears_full_disk};
 
   static Config config(const Scenario& scenario) {
     return {advanced_bully_settings(scenario), roster_settings(scenario)};
@@ -275,6 +297,13 @@ struct AdvancedBullyProtocol : WithoutClients {
       disks[node.value() - 1] = {hospital};
     return disks;
   }
+  // As node/services/election does it.
+  static constexpr bool hears_full_disk = true;
+  static bool needs_room(const advanced_bully::Message& message) { return is_bulk(message); }
+  static std::optional<advanced_bully::Reply> busy(const advanced_bully::Request& request) {
+    if (!std::holds_alternative<advanced_bully::Guard>(request)) return std::nullopt;
+    return advanced_bully::NotNow{};
+  }
   static RoleView role(const Machine& machine) {
     return {name_of(machine.role()), machine.newest().value(), 0};
   }
@@ -290,6 +319,9 @@ struct AdvancedBullyProtocol : WithoutClients {
       return advanced_bully::Request(advanced_bully::SetHospital{*hospital});
     if (verb == "checkpoint") return advanced_bully::Request(Checkpoint{});
     if (verb == "act") return advanced_bully::Request(advanced_bully::Guard{"bed", "taken"});
+    if (verb == "act_large")
+      return advanced_bully::Request(
+          advanced_bully::Guard{"scan", std::string(large_action_bytes, 'x')});
     return std::nullopt;
   }
 };

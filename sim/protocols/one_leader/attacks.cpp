@@ -2,6 +2,8 @@
 // them.
 #include "sim/protocols/one_leader/attacks.hpp"
 
+#include "sim/protocols/advanced_bully/attacks.hpp"
+#include "sim/protocols/advanced_bully/progress.hpp"
 #include "sim/protocols/lamport/format.hpp"
 #include "sim/protocols/one_leader/watch.hpp"
 #include "sim/protocols/raft/attacks.hpp"
@@ -31,9 +33,25 @@ void draw_settings(Sketch& sketch) {
                                 {"wire", dice.one_in(8)}};
   draw_noise(sketch, sketch.owes ? milliseconds(2) : seconds(1));
   sketch.scenario["disk"]["latency"] = draw_latency_up_to(dice, longest);
+  if (dice.one_in(4))
+    sketch.scenario["network"]["bandwidth"] =
+        sketch.owes ? dice.pick({"50 Mbps", "100 Mbps"}) : dice.pick({"2 Mbps", "10 Mbps"});
 }
 
-void draw_workload(Sketch& sketch) {
+// A burst of large messages, which a member that is down or cut off meanwhile has to catch up with.
+void draw_backlog(Sketch& sketch) {
+  Dice& dice = sketch.dice;
+  const Duration from = sketch.calm * dice.between(1, 80) / 100;
+  const Duration gap = dice.duration(milliseconds(10), milliseconds(50));
+  const Duration until = std::min(sketch.calm, from + gap * dice.between(10, 100));
+  if (from + gap >= until) return;
+  sketch.scenario["faults"].push_back({{"every", to_text(gap)},
+                                       {"from", to_text(from)},
+                                       {"until", to_text(until)},
+                                       {"post_large", "random"}});
+}
+
+void draw_orders(Sketch& sketch) {
   Dice& dice = sketch.dice;
   sketch.scenario["workload"] = {{"clients", sketch.stage.clients},
                                  {"keys", 1},
@@ -56,6 +74,12 @@ void draw_workload(Sketch& sketch) {
   for (int i = 0; i < 4; ++i) tell("act", "all", upgrade + milliseconds(i * i));
 }
 
+void draw_workload(Sketch& sketch) {
+  draw_orders(sketch);
+  if (sketch.dice.one_in(4)) draw_backlog(sketch);
+  if (sketch.dice.one_in(4)) draw_lasting_fault(sketch, {"act_audited", "post"}, write_owed);
+}
+
 std::optional<Duration> owes(const Scenario& scenario, const Harms& harms) {
   if (harms.one_way) return std::nullopt;
   return raft_attacks().owes(side_of(scenario, "raft"), harms);
@@ -71,11 +95,27 @@ void expect_one_steady_leader(Sketch& sketch) {
 
 }  // namespace
 
+// One after the other: the store elects, the elected member finds that it does not reach the store,
+// the election replaces that member, and the message log follows.
+std::optional<Duration> write_owed(const Scenario& scenario, const Harms& harms) {
+  Scenario store_alone = side_of(scenario, "raft");
+  store_alone.workload.clients = 0;
+  const auto store = raft_attacks().owes(store_alone, harms);
+  const auto election = action_owed(side_of(scenario, "advanced_bully"), harms);
+  if (!store || !election ||
+      !majority_goes_on(scenario, harms.nodes.size() + harms.somebody + harms.spoilt))
+    return std::nullopt;
+  const Plan plan = plan_of(scenario);
+  return *store + leadership::StoreContact(plan.store.raft, plan.election).timeout() + *election +
+         lamport_patience(plan.messages);
+}
+
 Attacks attacks() {
   Attacks all{
-      .survives = usual({"partition", "cut", "isolate", "swizzle", "clog", "lose", "duplicate",
-                         "corrupt", "reorder", "delay", "slow_link", "slow_disk", "stall_disk",
-                         "fail_sync", "crash", "pause", "clock", "heal", "restart"}),
+      .survives = usual(
+          {"partition", "cut",       "isolate", "swizzle",   "clog",     "lose",      "duplicate",
+           "corrupt",   "reorder",   "delay",   "slow_link", "throttle", "slow_disk", "stall_disk",
+           "full_disk", "fail_sync", "crash",   "pause",     "clock",    "heal",      "restart"}),
       .unreachable = raft_attacks().unreachable,
       .roles = {"leader", "follower"},
       .draw_settings = draw_settings,
@@ -95,8 +135,8 @@ Attacks attacks() {
   for (const char* verb : {"campaign", "transfer_leadership", "hand_over"})
     all.survives.push_back(told(verb));
   for (const char* witness :
-       {"backed_up", "refounded", "members_changed", "read_by_lease", "throttled", "kept_silent",
-        "wiped", "start_refused", "bit_flipped", "misdirected", "disk_full"})
+       {"backed_up", "refounded", "members_changed", "read_by_lease", "kept_silent", "wiped",
+        "start_refused", "bit_flipped", "misdirected"})
     all.unreachable.push_back({witness, "covered by fuzzing the raft protocol"});
   return all;
 }

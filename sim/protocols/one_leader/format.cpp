@@ -60,16 +60,17 @@ ProtocolFormat format() {
   all.outlives_disks = nullptr;
   all.server_keys.clear();
   all.verbs = {
-      "campaign", "transfer_leadership", "snapshot", "hand_over", "act", "act_late", "post",
-      "upgrade"};
+      "campaign", "transfer_leadership", "snapshot",  "hand_over", "act", "act_late", "post",
+      "upgrade",  "act_audited",         "post_large"};
   all.messages =
       united(united(all.messages, advanced_bully_format().messages), lamport_format().messages);
   all.messages = united(
       all.messages, {{"passed_on", {"ticket"}}, {"passed_back", {"ticket"}}, {"leads_log", {}}});
-  all.witnesses = united(
-      all.witnesses, {"action_taken", "token_refused", "values_taken_over", "read_at_follower"});
-  all.rules = united(united(all.rules, lamport_format().rules),
-                     {"older token accepted", "guarded value lost", "stale read", "leaders apart"});
+  all.witnesses = united(all.witnesses, {"action_taken", "token_refused", "values_taken_over",
+                                         "read_at_follower", "progress_despite_fault"});
+  all.rules = united(
+      united(all.rules, lamport_format().rules),
+      {"older token accepted", "guarded value lost", "stale read", "leaders apart", "no progress"});
   all.liveness_rules =
       united(united(advanced_bully_format().liveness_rules, lamport_format().liveness_rules),
              {"leaders apart"});

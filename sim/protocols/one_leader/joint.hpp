@@ -38,11 +38,14 @@ struct PassedBack {
 using leadership::LeadsLog;
 
 // act_late: a write with the last token that the node had, as by a client that was paused with it.
-enum class Deed : std::uint8_t { act, act_late, post };
+// act_audited: as lockstepd acts, only once the beginning of the action is in its audit trail.
+enum class Deed : std::uint8_t { act, act_late, post, act_audited, post_large };
 constexpr std::string_view name_of(Deed deed) {
-  return deed == Deed::act ? "act" : deed == Deed::act_late ? "act_late" : "post";
+  constexpr std::string_view names[] = {"act", "act_late", "post", "act_audited", "post_large"};
+  return names[static_cast<std::size_t>(deed)];
 }
-constexpr std::size_t enumerator_count(Deed) { return 3; }
+constexpr std::size_t enumerator_count(Deed) { return 5; }
+inline constexpr std::size_t large_post_bytes = std::size_t{8} * 1024;
 struct Order {
   Deed deed{};
   static constexpr std::string_view name = "order";

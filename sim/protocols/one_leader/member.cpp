@@ -19,6 +19,7 @@ constexpr std::uint64_t own_ids = std::uint64_t{1} << 63;
 bool is_own(RequestId id) { return id.value() >> 62 == own_ids >> 62; }
 
 constexpr RequestId of_agent{1};
+constexpr kv::Ticket of_contact{std::uint64_t{1} << 63};  // above those of reads
 constexpr Duration read_patience = seconds(5);
 
 std::vector<NodeId> all_nodes(std::uint32_t count) {
@@ -42,6 +43,7 @@ Member::Member(NodeId self, const Scenario& scenario, const Plan& plan, std::uin
                .session_idle = plan.store.session_idle},
               mix_seed(seed, 3)),
       one_leader_(plan.store.raft, plan.messages.election.heartbeat_timeout),
+      contact_(plan.store.raft, plan.election),
       barrier_(plan.store.raft.heartbeat, kv::Ticket(seed >> 3)),
       of_client_(seed >> 3),
       last_id_(own_ids | seed >> 3) {}
@@ -68,20 +70,28 @@ void Member::step(Instant now, const Event<Alphabet>& event, Out& out) {
   const Turn turn{now, out};
   RecordShares::Told told;  // the joint writes nothing
   if (const auto* durable = std::get_if<Persisted>(&event)) told[0] = durable->upto;
-  if (const auto heard = ThreeSide::event(event, told)) {
+  if (const auto* sampled = std::get_if<Sampled>(&event)) {
+    vitals_ = sampled->vitals;
+    step_three(turn, Sampled{leadership::for_election(vitals_, is_hindered_)});
+  } else if (const auto heard = ThreeSide::event(event, told)) {
     if (!takes_read(turn, *heard)) step_three(turn, *heard);
   } else {
     step_joint(turn, JointSide::event(event, told).value());
   }
+  if (told[0]) run_audited(turn, *told[0]);
+  tend_contact(turn);
   lead(turn);
   tend_reads(turn);
-  if (!orders_.empty()) say(turn, SetTimer<JointTimer>{JointTimer::order, {}, now});
+  if (!orders_.empty() || is_hindered_ != contact_.is_hindered())
+    say(turn, SetTimer<JointTimer>{JointTimer::order, {}, now});
 }
 
 void Member::step_three(Turn turn, const Event<Three::Alphabet>& event) {
   Three::Out said;
   three_.step(turn.now, event, said);
   for (auto& effect : said) {
+    if (const auto* persist = std::get_if<Persist<Three::Alphabet::Record>>(&effect))
+      written_ = RecordSeq(written_.value() + persist->records.size());
     const auto* answer = std::get_if<Answer<ThreeReply>>(&effect);
     if (answer != nullptr && is_own(answer->id))
       answered(turn, answer->id, answer->reply);
@@ -103,6 +113,8 @@ void Member::step_joint(Turn turn, const Event<JointAlphabet>& event) {
   } else if (const auto& fired = std::get<TimerFired<JointTimer>>(event);
              fired.timer == JointTimer::client) {
     step_client(turn, TimerFired<kv::ClientTimer>{kv::ClientTimer::deadline, fired.epoch});
+  } else if (std::exchange(is_hindered_, contact_.is_hindered()) != contact_.is_hindered()) {
+    step_three(turn, Sampled{leadership::for_election(vitals_, is_hindered_)});
   } else if (!orders_.empty()) {
     const Requested<Request> next{orders_.front().first, std::move(orders_.front().second)};
     orders_.pop_front();
@@ -149,29 +161,40 @@ void Member::answered(Turn turn, RequestId id, const ThreeReply& reply) {
 void Member::hear(Turn turn, NodeId from, const PassedBack& word) {
   if (word.ticket == of_client_)
     return step_client(turn, Received<ClientMessage>{from, word.reply});
-  if (const auto* ready = std::get_if<kv::ReadReady>(&word.reply))
-    barrier_.answer(word.ticket, ready->index);
+  const auto* ready = std::get_if<kv::ReadReady>(&word.reply);
+  if (ready == nullptr) return;
+  if (word.ticket == of_contact) return contact_.answered(turn.now);
+  barrier_.answer(word.ticket, ready->index);
 }
 
 // Each node has a key of its own, which no successor touches.
 void Member::act(Turn turn, Deed deed) {
+  if (vitals_.disk_full) return;  // lockstepd answers 507
   const RequestId id = ++last_id_;
   const std::string key = "bed-" + std::to_string(self().value());
   const auto begin = [&](const fencing::Token& under) {
-    say(turn, Notify<JointAlphabet::Notice>{actions_[id] = {id, key, under, deed == Deed::act}});
+    actions_[id] = {id, key, under, deed != Deed::act_late};
+    say(turn, Notify<JointAlphabet::Notice>{actions_[id]});
   };
   const auto run = [&](const auto& operation) {
     begin(operation.fence.token);
     step_client(turn, Requested<kv::Operation>{id, operation});
   };
-  if (deed == Deed::post) {
-    order(
-        of_messages(lamport::Post{{}, {lamport::ClientId(id.value()), lamport::Sequence(1)}, key}));
+  if (deed == Deed::post || deed == Deed::post_large) {
+    const std::string text = deed == Deed::post ? key : std::string(large_post_bytes, 'x');
+    const lamport::Origin origin{lamport::ClientId(id.value()), lamport::Sequence(1)};
+    order(of_messages(lamport::Post{{}, origin, text}));
   } else if (deed == Deed::act_late) {
     if (last_fence_) run(kv::Fenced{*last_fence_, kv::Put{key, "late"}});
   } else if (leadership::store_guards(store().machine.raft())) {
-    if (const auto fence = leadership::fence_of(store().machine, token(turn.now)))
-      run(kv::Guard{*fence, key, "taken"});
+    const auto fence = leadership::fence_of(store().machine, token(turn.now));
+    if (!fence) return;
+    const kv::Guard guard{*fence, key, "taken"};
+    if (deed == Deed::act) return run(guard);
+    begin(fence->token);
+    const advanced_bully::NoteAction beginning{fence->token, key, "guard", "begun"};
+    step_three(turn, Requested<Request>{id, of_election(beginning)});
+    audited_.push_back({written_, id, guard});
   } else if (!token(turn.now).none()) {
     begin(token(turn.now));
     step_three(turn, Requested<Request>{id, of_election(advanced_bully::Guard{key, "taken"})});
@@ -194,6 +217,16 @@ void Member::acted(Turn turn, RequestId id, const kv::ClientReply& reply) {
                                                action.guarded ? "guard" : "put", outcome}));
 }
 
+void Member::run_audited(Turn turn, RecordSeq durable) {
+  for (; !audited_.empty() && audited_.front().beginning <= durable; audited_.pop_front())
+    step_client(turn, Requested<kv::Operation>{audited_.front().id, audited_.front().guard});
+}
+
+void Member::tend_contact(Turn turn) {
+  const auto seen = leadership::view_of(store().machine.raft(), !token(turn.now).none());
+  if (contact_.look(turn.now, seen)) ask(turn, seen.leader, {of_contact, kv::AskReadIndex{}});
+}
+
 void Member::lead(Turn turn) {
   const kv::Replica& replica = store().machine;
   const fencing::Token own = token(turn.now);
@@ -203,13 +236,14 @@ void Member::lead(Turn turn) {
       step_client(turn, Requested<kv::Operation>{of_agent, *std::move(wish)});
   }
   if (!settings_.leads_all) return;
-  const leadership::Leaders seen = leadership::leaders_of(turn.now, replica, own);
+  leadership::Leaders seen = leadership::leaders_of(turn.now, replica, own);
+  seen.may_lead = seen.may_lead && election().machine.is_able(turn.now);
   if (one_leader_.claims_store(turn.now, seen))
     ask(turn, seen.store, {{}, kv::TransferLeadership{self()}});
   if (const auto next = one_leader_.appointed(turn.now, seen);
       std::exchange(appointed_, next) != next)
     order(of_messages(lamport::Appoint{next}));
-  if (!one_leader_.announces(turn.now, seen)) return;
+  if (!messages().machine.may_lead(turn.now) || !one_leader_.announces(turn.now, seen)) return;
   for (const NodeId other : replica.raft().members()) {
     if (other != self()) say(turn, Send<JointAlphabet::Message>{other, LeadsLog{}});
   }

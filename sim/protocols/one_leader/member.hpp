@@ -17,6 +17,7 @@
 #include "core/kv/client.hpp"
 #include "core/lamport/lamport.hpp"
 #include "core/leadership/one_leader.hpp"
+#include "core/leadership/store_contact.hpp"
 #include "core/leadership/token_agent.hpp"
 #include "sim/protocols/one_leader/format.hpp"
 #include "sim/protocols/one_leader/joint.hpp"
@@ -78,6 +79,13 @@ class Member {
     friend bool operator==(const Read&, const Read&) = default;
   };
 
+  struct Audited {
+    RecordSeq beginning;
+    RequestId id;
+    kv::Guard guard;
+    friend bool operator==(const Audited&, const Audited&) = default;
+  };
+
   [[nodiscard]] NodeId self() const { return store().machine.raft().self(); }
   [[nodiscard]] fencing::Token token(Instant now) const;
   static void say(Turn turn, Effect<JointAlphabet> effect);
@@ -91,6 +99,8 @@ class Member {
   void hear(Turn turn, NodeId from, const PassedBack& word);
   void act(Turn turn, Deed deed);
   void acted(Turn turn, RequestId id, const kv::ClientReply& reply);
+  void run_audited(Turn turn, RecordSeq durable);
+  void tend_contact(Turn turn);
   void lead(Turn turn);
   bool takes_read(Turn turn, const Event<Three::Alphabet>& event);
   void tend_reads(Turn turn);
@@ -100,6 +110,7 @@ class Member {
   kv::Client client_;
   leadership::TokenAgent agent_;
   leadership::OneLeader one_leader_;
+  leadership::StoreContact contact_;
   kv::ReadBarrier barrier_;
   kv::Ticket of_client_;  // of this start; no read has it
   std::deque<Read> reads_;
@@ -109,6 +120,10 @@ class Member {
   RequestId last_id_;
   std::optional<NodeId> appointed_;
   std::optional<kv::Fence> last_fence_;
+  RecordSeq written_;
+  std::deque<Audited> audited_;
+  Vitals vitals_;
+  bool is_hindered_ = false;  // as the election was told
 };
 
 }  // namespace lockstep::sim::one_leader

@@ -19,7 +19,8 @@ struct OneLeaderProtocol {
   using Watch = one_leader::Watch;
   using Alphabet = Machine::Alphabet;
   static constexpr bool has_clients = true;
-  static constexpr HookSet hooks = {Hook::field, Hook::flaw_in, Hook::disturbed, Hook::take_news};
+  static constexpr HookSet hooks = {Hook::field,     Hook::flaw_in,    Hook::disturbed,
+                                    Hook::take_news, Hook::needs_room, Hook::hears_full_disk};
 
   static Config config(const Scenario& scenario) { return one_leader::plan_of(scenario); }
   static Machine make(NodeId node, const Scenario& scenario, const Config& plan,
@@ -42,6 +43,18 @@ struct OneLeaderProtocol {
     return flaw.empty() ? lamport::flaw_in(PairSide<Guests, 1>::records(guests)) : flaw;
   }
 
+  // Each machine answers its own requests, and Member refuses orders.
+  static constexpr bool hears_full_disk = true;
+  static bool needs_room(const Alphabet::Message& message) {
+    const auto* three = std::get_if<0>(&message);
+    if (three == nullptr) return false;
+    if (const auto* store = std::get_if<0>(three)) return RaftProtocol::needs_room(*store);
+    const auto& guest = std::get<1>(*three);
+    if (const auto* election = std::get_if<0>(&guest)) return is_bulk(*election);
+    return lamport::needs_room(std::get<1>(guest));
+  }
+  static std::optional<Alphabet::Reply> busy(const Alphabet::Request&) { return std::nullopt; }
+
   static RoleView role(const Machine& member) { return RaftProtocol::role(member.store().machine); }
   static std::string field(const Machine& member, const std::string& name) {
     constexpr std::string_view guarded = "guarded.";
@@ -59,7 +72,7 @@ struct OneLeaderProtocol {
   }
   static std::optional<Alphabet::Request> tell(std::string_view verb) {
     using enum one_leader::Deed;
-    for (const auto deed : {act, act_late, post}) {
+    for (const auto deed : {act, act_late, post, act_audited, post_large}) {
       if (verb == name_of(deed)) return one_leader::Order{deed};
     }
     if (verb == "hand_over") return Machine::of_election(advanced_bully::HandOver{});

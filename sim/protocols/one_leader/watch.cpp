@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/protocols/one_leader/attacks.hpp"
 #include "sim/protocols/sides.hpp"
 
 namespace lockstep::sim::one_leader {
@@ -50,6 +51,8 @@ Watch::Watch(const Scenario& scenario, const Plan& plan)
       patience_(longest_apart(plan)),
       store_(scenario, plan.store),
       log_(side_of(scenario, "lamport")),
+      acts_(scenario, "act_audited", write_owed),
+      posts_(scenario, "post", write_owed),
       seen_(scenario.nodes) {}
 
 void Watch::started(Instant now, NodeId node, const std::vector<Alphabet::Record>& durable) {
@@ -69,8 +72,10 @@ void Watch::stepped(Instant now, NodeId node, const Member& member, const Event<
   const auto& log = member.messages();
   if (std::exchange(seen.store_steps, store.steps) != store.steps)
     store_.stepped(now, node, store.machine, store.heard, store.said);
-  if (std::exchange(seen.log_steps, log.steps) != log.steps)
+  if (std::exchange(seen.log_steps, log.steps) != log.steps) {
     log_.stepped(now, node, log.machine, log.heard, log.said);
+    note_posts(now, log.said);
+  }
   if (std::exchange(seen.applied, store.machine.applied()) != store.machine.applied())
     actions_.applied(now, node, seen.applied, store.machine.store());
   for (const auto& effect : effects) {
@@ -84,7 +89,17 @@ void Watch::stepped(Instant now, NodeId node, const Member& member, const Event<
       news_ = display_name(node) + " leads " + leads;
     seen.leads = std::move(leads);
   }
+  acts_.judge(now, violations());
+  posts_.judge(now, violations());
   collect();
+}
+
+void Watch::note_posts(Instant now, const Effects<lamport::Alphabet>& effects) {
+  for (const auto& effect : effects) {
+    const auto* answer = std::get_if<Answer<lamport::Reply>>(&effect);
+    if (answer != nullptr && std::holds_alternative<lamport::Posted>(answer->reply))
+      posts_.succeeded(now);
+  }
 }
 
 void Watch::look_at(Instant now, NodeId node, const Member& member,
@@ -93,6 +108,7 @@ void Watch::look_at(Instant now, NodeId node, const Member& member,
     actions_.begun(*begun, leadership::store_guards(member.store().machine.raft()));
   } else if (const auto* done = std::get_if<ActionDone>(&notice)) {
     ++done_;
+    acts_.succeeded(now);
     actions_.done(now, node, *done);
   } else if (std::holds_alternative<ActionFenced>(notice)) {
     ++fenced_;
@@ -158,6 +174,7 @@ void Watch::add_witnesses(std::set<std::string>& witnesses) const {
   store_.add_witnesses(witnesses);
   witnesses.erase("members_changed");  // an upgrade is a configuration, too
   if (done_ > 0) witnesses.insert("action_taken");
+  if (acts_.has_judged() || posts_.has_judged()) witnesses.insert("progress_despite_fault");
   if (fenced_ > 0) witnesses.insert("token_refused");
   if (follower_reads_ > 0) witnesses.insert("read_at_follower");
   if (actions_.has_taken_over()) witnesses.insert("values_taken_over");

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/protocols/advanced_bully/progress.hpp"
 #include "sim/protocols/lamport/watch.hpp"
 #include "sim/protocols/one_leader/member.hpp"
 #include "sim/protocols/one_leader/rules.hpp"
@@ -49,6 +50,7 @@ class Watch {
   };
 
   void look_at(Instant now, NodeId node, const Member& member, const JointAlphabet::Notice& notice);
+  void note_posts(Instant now, const Effects<lamport::Alphabet>& effects);
   void collect();
 
   const bool leads_all_;
@@ -56,6 +58,7 @@ class Watch {
   RaftWatch store_;
   LamportWatch log_;
   ActionRules actions_;
+  ProgressRule acts_, posts_;
   std::vector<Seen> seen_;
   std::optional<Instant> apart_since_;  // in the quiet
   std::string news_;
