@@ -6,8 +6,8 @@
 namespace lockstep::net {
 namespace {
 
-// The queueing that the window aims at: a quarter of the path's round trip, within these limits.
-constexpr Duration lowest_target = milliseconds(10), highest_target = milliseconds(25);
+// The queueing that the window aims at: half the path's round trip, within these limits.
+constexpr Duration lowest_target = milliseconds(10), highest_target = milliseconds(40);
 // A median, unlike a minimum, includes the time that both workers usually spend at their disks. A
 // smaller window would not shorten that time.
 constexpr std::size_t probes_kept = 5;
@@ -84,9 +84,9 @@ void SendWindow::confirm(Instant now, std::uint64_t number) {
   const Mark& mark = marks_.front();
   latest_ = now - mark.at;
   fastest_ = std::min(latest_, fastest_.value_or(latest_));
-  progress_at_ = now;
   if (mark.is_probe) learn_base(latest_);
   if (mark.load > 0) resize(mark.load, mark.filled - confirmed_);
+  progress_at_ = now;
   confirmed_ = mark.filled;
   settled_ = std::max(settled_, confirmed_);
   for (std::size_t queue = 0; queue < queue_count; ++queue)
@@ -105,13 +105,19 @@ void SendWindow::learn_base(Duration round_trip) {
 // The path carried `load` bytes in the latest round trip. Within one round trip, the window at most
 // doubles or halves. It grows only as far as it is used.
 void SendWindow::resize(std::uint64_t load, std::uint64_t newly_confirmed) {
-  const Duration target =
-      std::clamp(fastest_.value_or(Duration()) / 4, lowest_target, highest_target);
+  const Duration path = fastest_.value_or(Duration());
+  const Duration target = std::clamp(path / 2, lowest_target, highest_target);
   const Duration queueing = latest_ - base_;
   std::uint64_t fitting = 2 * load;
-  if (queueing > target / 2)
-    fitting = static_cast<std::uint64_t>(static_cast<double>(load) * (base_ + target).seconds() /
-                                         latest_.seconds());
+  if (queueing > target / 2) {
+    double bytes_per_s = static_cast<double>(load) / latest_.seconds();
+    // A burst on a long path waits for itself, and only the spacing of its receipts shows the rate.
+    const Duration spacing = marks_.front().at + latest_ - progress_at_;
+    if (path >= lowest_target && spacing > Duration())
+      bytes_per_s = std::max(bytes_per_s, static_cast<double>(newly_confirmed) / spacing.seconds());
+    fitting = static_cast<std::uint64_t>(
+        std::min(static_cast<double>(fitting), bytes_per_s * (base_ + target).seconds()));
+  }
   const std::uint64_t least = size_ - std::min(size_, newly_confirmed / 2);
   const std::uint64_t next =
       queueing <= target ? std::max(size_, fitting) : std::min(size_, std::max(least, fitting));

@@ -376,9 +376,10 @@ bool StoreDriver::deliver(NodeId from, std::string_view bytes) {
 }
 
 void StoreDriver::hear_ping(NodeId from, Ping ping) {
-  if (ping.echo && (ping.number & Ping::mark_bit) != 0)
-    return transport_.confirm(from, ping.number & ~Ping::mark_bit);
+  const bool is_mark = (ping.number & Ping::mark_bit) != 0;
+  if (is_mark && ping.echo) return transport_.confirm(from, ping.number & ~Ping::mark_bit);
   pings_.hear(net::now(), from, ping);
+  if (is_mark) transport_.flush();  // the sender would take the rest of the burst for queueing
 }
 
 void StoreDriver::carry(ServiceId service, NodeId to, net::Channel channel,
