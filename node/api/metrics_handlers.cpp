@@ -108,6 +108,17 @@ void add_peers(Exposition& out, StoreDriver& host) {
     out.value(host.round_trip(peer.id), fmt::format(R"(peer="{}")", peer.id.value()));
 }
 
+void add_disk(Exposition& out, const StoreDriver& host) {
+  out.metric("lockstep_wal_has_room", "gauge", "0 while the disk is full and writes are refused.");
+  out.value(host.is_full() ? 0 : 1);
+  out.metric("lockstep_disk_stalled", "gauge", "1 while writes to the disk hang or fail.");
+  out.value(host.disk_monitor().problem(net::now()).empty() ? 0 : 1);
+  if (const auto free = host.free_bytes()) {
+    out.metric("lockstep_disk_free_bytes", "gauge", "Free space on the data directory's disk.");
+    out.value(static_cast<double>(*free));
+  }
+}
+
 void add_health(Exposition& out, const HealthMonitor::Health& health) {
   out.metric("lockstep_cluster_failures_tolerated", "gauge",
              "How many more members may fail before the writes of some service stop.");
@@ -152,14 +163,7 @@ std::string Api::metrics_text() const {
   if (tracing_ != nullptr) tracing_->add_metrics(out);
   out.metric("lockstep_wal_bytes", "gauge", "Bytes of the log on disk.");
   out.value(static_cast<double>(store_.bytes_on_disk()));
-  out.metric("lockstep_wal_has_room", "gauge", "0 while the disk is full and writes are refused.");
-  out.value(driver_.is_full() ? 0 : 1);
-  out.metric("lockstep_disk_stalled", "gauge", "1 while writes to the disk hang or fail.");
-  out.value(driver_.disk_monitor().problem(net::now()).empty() ? 0 : 1);
-  if (const auto free = driver_.free_bytes()) {
-    out.metric("lockstep_disk_free_bytes", "gauge", "Free space on the data directory's disk.");
-    out.value(static_cast<double>(*free));
-  }
+  add_disk(out, driver_);
   out.metric("lockstep_raft_snapshot_index", "gauge", "Last index in the newest snapshot.");
   out.value(static_cast<double>(driver_.raft().snapshot_index().value()));
   out.metric("lockstep_kv_answer_bytes", "gauge", "Bytes of responses cached for retries.");
