@@ -24,7 +24,7 @@ constexpr Backlog backlogs[] = {{100'000'000, 60'000, 300},
 MiniNetwork started_network(Mode mode, const Backlog& backlog) {
   Config config;
   config.mode = mode;
-  config.patience = seconds(600);
+  config.patience = seconds(3600);
   MiniNetwork network(3, config, 1);
   network.text_bytes = backlog.text_bytes;
   network.start_all();

@@ -4,6 +4,17 @@
 #include "core/lamport/lamport.hpp"
 
 namespace lockstep::lamport {
+namespace {
+
+// Earlier versions answer a request with their whole backlog. A pause of a second for every 8 MB
+// of duplicates keeps such a sender from doing nothing else.
+void postpone_request(Peers::Peer& peer, Instant now, std::size_t duplicate_bytes) {
+  constexpr std::int64_t nanoseconds_a_byte = 125;
+  peer.next_request = std::max(peer.next_request.value_or(now), now) +
+                      Duration(static_cast<std::int64_t>(duplicate_bytes) * nanoseconds_a_byte);
+}
+
+}  // namespace
 
 void Lamport::hear(Instant now, NodeId from, const Holding& holding) {
   if (roster_.names_folders()) return;  // whose folder holds that is not said
@@ -49,7 +60,10 @@ void Lamport::take(Turn turn, NodeId from, LamportTime told, const std::vector<E
     if (!fits(told, entry)) continue;
     const NodeId stream = entry.stamp.node;
     const Place place{stream, entry.number};
-    if (entry.number <= log_.last(stream) || parked_.contains(place)) continue;
+    if (entry.number <= log_.last(stream) || parked_.contains(place)) {
+      postpone_request(peers_[from], turn.now, entry.text.size());
+      continue;
+    }
     highest_arrived_ = std::max(highest_arrived_, entry.stamp);
     if (entry.stamp < std::max(highest_arrived_, log_.highest())) ++out_of_order_;
     if (is_late(entry) && !is_caught_up_on(from, entry)) {

@@ -179,6 +179,20 @@ TEST_CASE("what was lost of one stream is asked for although the others go on") 
   CHECK(asked() == std::vector{n2});
 }
 
+TEST_CASE("a sender of many duplicates is not asked again at once") {
+  Rig rig(n1, Mode::replicated);
+  Entry large = entry(20, n3, 2, 2);
+  large.text.resize(60'000);
+  rig.from(n3, Copies{LamportTime(50), std::vector(200, large)});
+  const auto asks = [&] {
+    rig.from(n3, Election{{}, bully::Heartbeat{}});
+    rig.tick();
+    return rig.sent<Holding>().at(0).second.asks;
+  };
+  while (!asks() && rig.now < Instant() + seconds(10)) continue;
+  CHECK(rig.now == Instant() + milliseconds(1550));
+}
+
 TEST_CASE("what no honest node says is left out") {
   Rig rig(n1, Mode::replicated);
   const auto hear = [&](Entry wrong) {

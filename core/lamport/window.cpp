@@ -32,9 +32,9 @@ bool Window::is_overdue(Instant now, const Config& config, Duration least) const
   const std::uint64_t bytes = batches_[first_].bytes;
   const Duration sending = time_to_send(config, bytes);
   // One long wait may have been a pause of the receiver. Two in a row show a slow link.
-  const Duration usual = std::max(std::min(waits_.first, waits_.second), sending * 2);
+  const Duration usual = std::max(std::min(waits_.first, waits_.second), sending);
   const Duration trips =
-      std::min(recent_trip_.value_or(config.sync) * 2, silence_timeout(config) + usual * 2);
+      std::min(recent_trip_.value_or(config.sync) * 2, silence_timeout(config) + usual * 4);
   const Duration timeout = (std::max(trips, least) + sending) * (std::int64_t{1} << timeouts_);
   return now - oldest_since_ >= std::min(timeout, longest_timeout(config, bytes));
 }

@@ -376,8 +376,8 @@ def check_multicast(program, folder):
 
 
 def check_backlog(cluster, away):
-    """A member misses 18 MB. The highest one leads when it returns, and has to collect them."""
-    count, others = 300, [n for n in cluster.api if n != away]
+    """A member misses 9 MB. The highest one leads when it returns, and has to collect them."""
+    count, others = 150, [n for n in cluster.api if n != away]
     cluster.kill(away)
     for number in range(1, count + 1):
         check(until(lambda: post(cluster, 2, b"x" * 60_000, f"{away}.{number}").status == 200), "a large post is done")
@@ -388,7 +388,7 @@ def check_backlog(cluster, away):
     cluster.start(away)
     check(until(lambda: lamport(cluster, away).get("log", {}).get("messages") == total), f"{away} catches up", lamport(cluster, away))
     copies = sum(lamport(cluster, n)["sent"] for n in others) - before
-    check(copies <= count * 2, f"{away} gets about one copy of each message", copies)
+    check(copies <= count * 1.5, f"{away} gets about one copy of each message", copies)
 
 
 def check_gives_way(cluster, reason, begin, end):

@@ -136,7 +136,7 @@ void draw_lamport_workload(Sketch& sketch) {
   const Json config = sketch.scenario.value("config", Json::object());
   const bool may_lose_more = sketch.stage.nodes >= 3 && !sketch.scenario.contains("budget") &&
                              !config.contains("members") && !config.contains("mode");
-  if (sketch.owes && may_lose_more && dice.one_in(3)) draw_lamport_lasting_fault(sketch);
+  if (sketch.owes && may_lose_more && dice.one_in(2)) draw_lamport_lasting_fault(sketch);
 }
 
 // Bully counts on those that are up to answer, so nobody is silent.
