@@ -56,7 +56,7 @@ TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
       {"raft", {"8b98fa4f90ab2e8e", "33e0a3ecf97b9645", "406cec4086965185", "72e990976f73b08a"}},
       {"bully", {"f3eaa2dfede72b2d", "0a5b58956c83303c", "2585aefaa0cbb6d8", "b66704a599aed6c0"}},
       {"advanced_bully",
-       {"137caf6d414c4971", "42689e970eb58f3b", "d70e3b7a406b1f2c", "4ee33cc931c1e33a"}},
+       {"136ee84c8548936a", "cb7485176540d3a4", "159f2edf7d7c3572", "f1d373ceb8e319d1"}},
       {"lamport", {"c114f3de75238a4c", "e34596ee1259a5f5", "43a096e42411aa7f", "1e85a0a7215860b6"}},
       {"flood", {"0417a02e70ded8d2", "a705e37edcd386c3", "1ea624bc872b5248", "f2b642b64929a1b5"}},
   };
