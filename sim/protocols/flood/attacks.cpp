@@ -96,54 +96,72 @@ Json draw_setup(Dice& dice, std::uint32_t nodes, Duration within, bool busy) {
   return {{"files", files}, {"orders", orders}};
 }
 
-// A few peers that fetch, and cancel, several files of up to some megabytes.
-Json draw_downloads(Dice& dice, std::uint32_t nodes, Duration within) {
+// Each of the files may have no owner.
+Json draw_films(Dice& dice, std::uint32_t nodes, std::uint32_t count) {
   Json files = Json::array();
-  const std::uint32_t count = dice.between(2, 5);
   for (std::uint32_t i = 0; i < count; ++i) {
     Json file = Json::object();
     file["name"] = "film " + std::to_string(i + 1);
-    const std::string size = dice.pick({"100 B", "60 KiB", "300 KiB", "1 MiB", "2 MiB"});
-    file["size"] = size;
-    const std::uint32_t owner = dice.between(1, nodes);
-    for (std::uint32_t n = 1; n <= nodes; ++n) {
+    const bool is_large = dice.one_in(12);
+    file["size"] = is_large ? "2 MiB" : dice.pick({"100 B", "60 KiB", "130 KiB", "400 KiB"});
+    file["on"] = Json::array();
+    const std::uint32_t owner = dice.one_in(4) ? 0 : dice.between(1, nodes);
+    for (std::uint32_t n = 1; n <= nodes && owner != 0; ++n) {
       if (n == owner || dice.one_in(6)) file["on"].push_back("n" + std::to_string(n));
     }
     files.push_back(file);
   }
-  Json orders = Json::array();
-  const std::string busy = draw_peer(dice, nodes);
-  for (std::uint32_t left = dice.between(2, 10); left > 0; --left) {
-    Json order = Json::object();
-    order["at"] = dice.span(milliseconds(1), within);
-    order["node"] = dice.one_in(2) ? busy : draw_peer(dice, nodes);
-    const char* const verb = dice.one_in(5) ? "unshare" : "fetch";
-    order[verb] = "film " + std::to_string(dice.between(1, count + 1));  // nobody has the last
-    orders.push_back(order);
+  return files;
+}
+
+// Fetches that begin shortly before the faults, so that the faults meet them. Some are cancelled
+// and begun again.
+Json draw_downloads(Sketch& sketch) {
+  Dice& dice = sketch.dice;
+  const std::uint32_t nodes = sketch.stage.nodes;
+  const Duration beat = sketch.stage.beat;
+  std::vector<Duration> moments{beat};
+  for (const Json& fault : sketch.scenario.value("faults", Json::array())) {
+    if (fault.contains("at"))
+      moments.push_back(parse_duration(fault["at"].get<std::string>()).value());
   }
-  return {{"files", files}, {"orders", orders}};
+  const std::uint32_t count = dice.between(2, 5);
+  const std::string busy = draw_peer(dice, nodes);
+  Json orders = Json::array();
+  for (std::uint32_t left = dice.between(4, 16); left > 0; --left) {
+    const Duration moment = dice.pick(moments);
+    Duration at = std::max(moment - dice.duration(beat / 8, beat), milliseconds(1));
+    const std::string node = dice.one_in(2) ? busy : draw_peer(dice, nodes);
+    const std::string title = "film " + std::to_string(dice.between(1, count));
+    const bool cancels = dice.one_in(4);
+    for (const char* verb : {"fetch", "unshare", "fetch"}) {
+      orders.push_back({{"at", to_text(at)}, {"node", node}, {verb, title}});
+      if (!cancels) break;
+      at = at + dice.duration(beat / 16, beat * 2);
+    }
+  }
+  return {{"files", draw_films(dice, nodes, count)}, {"orders", orders}};
 }
 
 // Links on which a chunk takes from a small part of its timeout to several timeouts, and few slots.
-void draw_transfers(Sketch& sketch, Duration look, Duration chunk_timeout) {
+void draw_transfers(Sketch& sketch, Duration chunk_timeout) {
   Dice& dice = sketch.dice;
   Json& config = sketch.scenario["config"];
-  config["max_fetches"] = dice.between(1, 4);
+  config["max_fetches"] = dice.pick({1u, 1u, 2u, 4u});
   config["window"] = dice.pick({1u, 2u, 4u, 16u});
-  config["max_searches"] = dice.pick({3u, 30u, 1000u});
-  config["first_searches"] = dice.pick({1u, 3u, 1000u});
+  if (dice.one_in(2)) config["max_searches"] = config["first_searches"] = 1000;
   if (dice.one_in(4)) config["max_sources"] = dice.between(1, 2);
-  const Duration within = look * dice.pick({4, 60});
-  sketch.scenario["setup"] = draw_downloads(dice, sketch.stage.nodes, within);
+  if (!dice.one_in(4)) config.erase("rogues");  // with them, FloodTraffic judges little
   if (dice.one_in(4)) return;
-  const Duration chunk = chunk_timeout * dice.pick({1, 5, 15, 50, 100, 200}) / 100;
+  const Duration chunk = chunk_timeout * dice.pick({2, 10, 30, 100, 200}) / 100;
   const std::int64_t kbps = std::int64_t{flood::chunk_size} * 8'000'000 / chunk.ns();
   sketch.scenario["network"]["bandwidth"] = std::to_string(kbps) + " kbps";
 }
 
-// After the faults, the run of a small network goes on until a stalled fetch would show.
-void leave_time_for_transfers(Sketch& sketch) {
+// For a run with draw_transfers(). After the faults, it goes on until a stalled fetch would show.
+void draw_transfer_workload(Sketch& sketch) {
   if (!sketch.scenario["config"].contains("max_fetches")) return;
+  sketch.scenario["setup"] = draw_downloads(sketch);
   Json whole = sketch.scenario;
   whole["duration"] = to_text(sketch.calm + sketch.stage.beat * 100);
   const Scenario parsed = parse_scenario("drawn", whole.dump());
@@ -198,10 +216,10 @@ void draw_flood_settings(Sketch& sketch) {
   sketch.scenario["network"] = network;
   if (!sketch.still) draw_noise(sketch, sketch.owes ? look / 4 : look * 4);
   if (!dice.one_in(4)) sketch.scenario["disk"]["latency"] = draw_latency_up_to(dice, look / 4);
-  if (transfers) draw_transfers(sketch, look, chunk_timeout);
+  if (transfers) draw_transfers(sketch, chunk_timeout);
   if (!sketch.still) return;
   sketch.calm = look * 200;
-  leave_time_for_transfers(sketch);
+  draw_transfer_workload(sketch);
 }
 
 // Peers have rogues of their own; what an adversary does to one is theirs.
@@ -247,7 +265,7 @@ Attacks flood_attacks() {
                {"false_manifest", "simulated malicious peers do not forge manifests"}},
           .roles = {"random"},
           .draw_settings = draw_flood_settings,
-          .draw_workload = leave_time_for_transfers,
+          .draw_workload = draw_transfer_workload,
           .goes_on = anybody_goes_on,
           .owes = owes_flood};
 }

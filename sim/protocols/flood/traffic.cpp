@@ -55,8 +55,9 @@ std::int64_t allowance_in(const Scenario& scenario, const FloodSettings& setting
                           const FloodSetup& setup) {
   constexpr std::int64_t doublings = 8;
   const flood::TransferConfig& config = settings.machine.transfer;
-  const std::int64_t window =
-      config.window * std::min<std::int64_t>(config.max_fetches, fetches_in(setup));
+  std::int64_t chunks = 0;
+  for (const FloodFile& file : setup.files) chunks += flood::chunks_of(file.size);
+  const std::int64_t window = std::min(chunks, std::int64_t{config.window} * config.max_fetches);
   std::int64_t slowdowns = 1;
   for (const Fault& fault : scenario.faults) slowdowns += strikes_of(fault);
   return (window + doublings) * slowdowns + fetches_in(setup) * 2;
