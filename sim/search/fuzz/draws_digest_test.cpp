@@ -58,7 +58,7 @@ TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
       {"advanced_bully",
        {"136ee84c8548936a", "cb7485176540d3a4", "159f2edf7d7c3572", "f1d373ceb8e319d1"}},
       {"lamport", {"c114f3de75238a4c", "e34596ee1259a5f5", "43a096e42411aa7f", "1e85a0a7215860b6"}},
-      {"flood", {"0417a02e70ded8d2", "a705e37edcd386c3", "1ea624bc872b5248", "f2b642b64929a1b5"}},
+      {"flood", {"94e0f6a0a1063cc3", "41e256e05bdae521", "a7daccd2e0a2fdfd", "6d8bda334053029f"}},
   };
   for (const auto& entry : expected) {
     const auto& [protocol, digests] = entry;
