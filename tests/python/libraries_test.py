@@ -145,7 +145,7 @@ class Raft(Project):
 
     def test_wrong_requests_and_declarations_are_refused(self):
         self.write("p.py", RAFT.replace("AddVoter | RemoveVoter", "AddVoter | ChangeVoters")
-                   .replace("(AddVoter,", "(AddVoter, ChangeVoters,"))
+                   .replace("import AddVoter,", "import AddVoter, ChangeVoters,"))
         for request, error in (({"add_voter": {"who": "n1", "node": "n9"}}, "n9"),
                                ({"change_voters": {"who": "n1"}}, "is empty"),
                                ({"change_voters": {"who": "n1", "add": ["n2"], "remove": ["n2"]}}, "both added")):

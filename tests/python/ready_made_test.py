@@ -142,7 +142,7 @@ class Checks(Project):
             self.assertIn(text, self.lockstep("replay", *journals, "--no-write", code=code))
 
     def test_twins_find_a_small_quorum(self):
-        echo = (ROOT / "docs/examples/signed_echo.py").read_text().replace("import (", "import (ConsensusCheck, ")
+        echo = "from lockstep.checks import ConsensusCheck\n" + (ROOT / "docs/examples/signed_echo.py").read_text()
         echo = echo.replace('round=["round"])', 'round=["round"], decision="", proposal="", progress="none")\n'
                             "    checks = [ConsensusCheck(Decided, proposed=Proposed)]\n    local_delivery = True")
         self.scenario(nodes=4, duration="20 ms", sweep={"twins": {"rounds": 1}})
