@@ -10,8 +10,9 @@ namespace {
 constexpr std::uint32_t first_window = 4;      // chunks
 constexpr std::uint64_t most_in_flight = 256;  // chunks: 16 MiB
 constexpr std::size_t most_remembered = 512;   // requests, including the overdue ones
-// A chunk may wait this long behind others, or as long as its own round trip takes.
-constexpr Duration least_queueing = milliseconds(50);
+// A chunk may wait this long behind others, or as long as its own round trip takes. With less,
+// the syncs of slow disks at both ends would be taken for a queue on the link.
+constexpr Duration least_queueing = milliseconds(150);
 
 auto request_for(const FileId& file, std::uint32_t number) {
   return [&file, number](const Pace::Asked& each) {

@@ -62,7 +62,7 @@ TEST_CASE("few chunks are sent twice and the link stays busy, however slow it is
 TEST_CASE("few chunks wait on a slow link, and many are in flight on a long one") {
   SlowLink slow{milliseconds(50), milliseconds(1)};
   (void)slow.transfer(100);
-  CHECK(slow.pace.window() <= 3);
+  CHECK(slow.pace.window() <= 4);
   SlowLink distant{microseconds(500), milliseconds(50)};
   CHECK(distant.transfer(1000) < seconds(3));
   CHECK(distant.pace.window() == 64);
