@@ -4,16 +4,16 @@ import importlib
 import importlib.util
 import os
 import sys
-from importlib.machinery import ModuleSpec
+from importlib.machinery import ModuleSpec, PathFinder
 from types import ModuleType
 
 SPARE_NAME = "_lockstep"
 
 
 def is_package(spec: ModuleSpec | None) -> bool:
-    """Whether this is the package, or a copy of it."""
+    """Whether this is the package, or a copy of it, in a folder or a zip file."""
     folders = spec.submodule_search_locations if spec and spec.origin else None
-    return any(os.path.isfile(os.path.join(folder, "_internal", "session.py")) for folder in folders or ())
+    return PathFinder.find_spec("session", [os.path.join(folder, "_internal") for folder in folders or ()]) is not None
 
 
 def import_under_spare_name() -> ModuleType:
