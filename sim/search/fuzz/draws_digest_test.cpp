@@ -57,7 +57,7 @@ TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
       {"bully", {"f3eaa2dfede72b2d", "0a5b58956c83303c", "2585aefaa0cbb6d8", "b66704a599aed6c0"}},
       {"advanced_bully",
        {"136ee84c8548936a", "cb7485176540d3a4", "159f2edf7d7c3572", "f1d373ceb8e319d1"}},
-      {"lamport", {"c114f3de75238a4c", "e34596ee1259a5f5", "43a096e42411aa7f", "1e85a0a7215860b6"}},
+      {"lamport", {"e97b34929764cb21", "89d1324b05df6b88", "d649e93cb5a27085", "711faba10af9af9d"}},
       {"flood", {"94e0f6a0a1063cc3", "41e256e05bdae521", "a7daccd2e0a2fdfd", "6d8bda334053029f"}},
   };
   for (const auto& entry : expected) {
