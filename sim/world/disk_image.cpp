@@ -1,14 +1,25 @@
 #include "sim/world/disk_image.hpp"
 
 #include <algorithm>
+#include <optional>
 
 #include "core/base/check.hpp"
+#include "core/wire/frame.hpp"
 
 namespace lockstep::sim {
+namespace {
+
+// A frame with this many bytes of a record is continued by the next frame.
+constexpr std::size_t continued_record_bytes = wire::largest_payload - wire::log_record_head;
+
+}  // namespace
 
 void DiskImage::gather(std::string_view record) {
   last_in_batch_ = batch_.size();
-  chain_ = wire::append_log_record({salt, next_++, place_++, chain_, record}, scratch_, batch_);
+  for (std::size_t at = 0; at <= record.size(); at += continued_record_bytes) {
+    const std::string_view part = record.substr(at, continued_record_bytes);
+    chain_ = wire::append_log_record({salt, next_++, place_++, chain_, part}, scratch_, batch_);
+  }
 }
 
 void DiskImage::put(std::size_t at, std::string_view piece) {
@@ -69,20 +80,33 @@ bool DiskImage::flip(Random& random) {
 
 wire::LogEnd DiskImage::recover(const wire::LogSink& sink) {
   check(batch_.empty(), "a disk is read when nothing is being written");
-  Sound found = sound_;
-  const wire::LogStart start{found.end, salt, found.next, found.chain};
+  const wire::LogStart start{sound_.end, salt, sound_.next, sound_.chain};
+  std::size_t last = sound_.last;
+  // The log before the first record of several frames, and before the one that is being joined.
+  std::optional<Sound> before_long, before_unfinished;
+  std::string joined;
   const wire::LogEnd end =
-      wire::scan_log(bytes_, start, [&](std::size_t at, const wire::LogRecord& record) {
-        found.last = at;
-        sink(at, record);
+      wire::scan_log(bytes_, start, [&](std::size_t at, const wire::LogRecord& frame) {
+        const bool continues = frame.bytes.size() == continued_record_bytes;
+        if (!continues && !before_unfinished) return sink(last = at, frame);
+        if (!before_unfinished) before_unfinished = Sound{at, last, frame.number, frame.chain};
+        if (!before_long) before_long = before_unfinished;
+        joined += frame.bytes;
+        if (continues) return;
+        wire::LogRecord record = frame;
+        record.bytes = joined;
+        sink(last = before_unfinished->end, record);
+        before_unfinished.reset();
+        joined.clear();
       });
   if (end.damaged) return end;
-  bytes_.resize(end.offset);
-  sound_ = {end.offset, found.last, end.number, end.chain};
-  end_ = sound_.end;
-  last_ = sound_.last;
-  next_ = sound_.next;
-  chain_ = sound_.chain;
+  const Sound whole = before_unfinished.value_or(Sound{end.offset, last, end.number, end.chain});
+  bytes_.resize(whole.end);
+  sound_ = before_long.value_or(whole);  // sound() needs one frame for each record
+  end_ = whole.end;
+  last_ = whole.last;
+  next_ = whole.next;
+  chain_ = whole.chain;
   return end;
 }
 

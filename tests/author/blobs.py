@@ -50,7 +50,7 @@ class Holds:
 class Blobs(Machine):
     def __init__(self):
         self.holds = Holds(0, 0)
-        self.snapshot = 0
+        self.snapshot = self.commit = 0
 
     @on_record
     def count(self, record: Item | Blob):
@@ -74,6 +74,7 @@ class Blobs(Machine):
         self.reply_when_durable(self.request_id, self.holds)
 
     def persisted(self, upto):
+        self.commit = upto
         if 0 < self.snapshot <= upto:
             self.discard_records(self.snapshot)
 

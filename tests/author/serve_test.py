@@ -2,9 +2,10 @@
 """Clients of a generic node, and data of any size, with the same protocol in Python, C++ and Go."""
 
 import json
+import os
 import threading
 
-from common import main
+from common import main, steps_of
 from served import HERE, MIB, Served, holds
 
 ECHO = {"text": 'é "quoted"\n' * 1000, "numbers": [*range(100), 2 ** 64 - 1]}
@@ -74,14 +75,14 @@ class Python(EachLanguage, Served):
         self.ask("write", records=5000)
         node.kill()
         node.wait()
-        self.environment["LOCKSTEP_STEP_TIMEOUT"] = "2 s"
+        os.environ["LOCKSTEP_STEP_TIMEOUT"] = "2 s"
         loop = "self.holds.records += 1\n        while self.holds.records == 4500: __import__('time').sleep(1)"
         node = self.launch(*self.changed("self.holds.records += 1", loop))
         self.assertRegex(node.communicate()[1], r"(?s)did not answer within 2 s.*in count")
         self.assertEqual(node.returncode, 70)
 
     def test_a_large_state_earns_time_for_its_snapshot(self):
-        self.environment["LOCKSTEP_STEP_TIMEOUT"] = "2 s"
+        os.environ["LOCKSTEP_STEP_TIMEOUT"] = "2 s"
         slow = "self.state = b'x' * (200 << 20)\n        if request.size: __import__('time').sleep(3)\n        blob = B"
         self.start(*self.changed("blob = B", slow))
         self.ask("shrink", size=0)
@@ -135,14 +136,22 @@ class Huge(Served):
         self.assertEqual(self.ask("write", records=0), holds(100_000, self.SIZE + 1))
         self.assertEqual(self.metric("recovered_records"), 100_001)
 
-    def test_a_scenario_recovers_on_real_nodes_and_in_the_simulator(self):
-        faults = [{"at": "0 s", "shrink": {"who": "n1", "size": self.SIZE}},
-                  {"at": "20 s", "crash": "n1", "for": "10 ms"},
-                  {"at": "21 s", "write": {"who": "n1", "records": 0}}]
-        scenario = {"protocol": self.protocol, "nodes": 1, "duration": "25 s", "faults": faults}
-        for words in ((), ("--on", "processes")):
-            trace = (self.summary(scenario, *words)["path"] / "trace.ndjson").read_text()
-            self.assertEqual(trace.count(f"holds{{records=0 size={self.SIZE}}}"), 2)
+    def recoveries(self, faults, *words):
+        scenario = {"protocol": self.protocol, "nodes": 1, "duration": "150 s", "until": {"recovered_for": "1 s"},
+                    "faults": [{"at": "0 s", "shrink": {"who": "n1", "size": self.SIZE}}, *faults]}
+        steps = steps_of(self.summary(scenario, *words, code=(0, 2)), "n1")
+        blob = f'blob{{data="{"x" * 24}..."({self.SIZE} bytes)}}'
+        return [step["text"].replace(blob, "blob") for step in steps if step["event"] == "started"][1:]
+
+    def test_the_simulator_recovers_it(self):
+        crash = {"crash": "n1", "for": "10 ms"}
+        faults = [{"at": "100 ms", **crash}, {"at": "200 ms", "write": {"who": "n1", "records": 1}},
+                  {"at": "300 ms", **crash}]
+        self.assertEqual(self.recoveries(faults), ["started [blob]", "started [blob item]"])
+
+    def test_a_scenario_on_real_nodes_recovers_it(self):
+        faults = [{"when": "n1 commits 1", "crash": "n1", "for": "10 ms"}]
+        self.assertEqual(self.recoveries(faults, "--on", "processes"), ["started [blob]"])
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ import os
 import pathlib
 import shutil
 import subprocess
+from unittest import mock
 
 from common import PROGRAMS, ROOT, Case
 from ssh_hosts import wait_until
@@ -23,7 +24,7 @@ class Served(Case):
 
     def setUp(self):
         super().setUp()
-        self.environment = os.environ | {"LOCKSTEP_STEP_TIMEOUT": "60 s"}
+        self.enterContext(mock.patch.dict(os.environ, LOCKSTEP_STEP_TIMEOUT="60 s"))
         self.members = [self.reserve_address() for _ in range(3)]
         self.http = [self.reserve_address() for _ in range(3)]
 
@@ -43,7 +44,7 @@ class Served(Case):
         streams = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE} | streams
         node = subprocess.Popen([PROGRAMS / "lockstep-serve", scenario, f"--id={number}", f"--data=data{number}",
                                  f"--members={','.join(self.members[:nodes])}", *flags],
-                                cwd=self.folder, env=self.environment, encoding="utf-8", bufsize=1, **streams)
+                                cwd=self.folder, encoding="utf-8", bufsize=1, **streams)
         self.addCleanup(node.__exit__, None, None, None)
         self.addCleanup(node.kill)
         return node
