@@ -202,6 +202,15 @@ LOCKSTEP_HOOK(
     checked_rules, "a Watch::checked_rules() const that is not inherited",
     requires std::same_as<decltype(&P::Watch::checked_rules), OwnRules<typename P::Watch>>);
 
+// Corrects the run's list of checks, in which every rule of the format counts as judged: removes
+// the rules that do not apply to the scenario, and marks those that the checker left out. P::hooks
+// does not list this hook, because protocols inherit it from the checkers of the built-in
+// protocols.
+template <class P>
+concept list_checks = requires {
+  &P::Watch::list_checks;
+};
+
 LOCKSTEP_OVERRIDE(started, template started<int>);
 LOCKSTEP_OVERRIDE(crashed, template crashed<int>);
 LOCKSTEP_OVERRIDE(judge_quiet, template judge_quiet<int>);

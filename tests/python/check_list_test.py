@@ -206,6 +206,49 @@ class Store(Machine):
 """
 
 
+class BuiltInRules(Project):
+    """A built-in checker that leaves a rule out does not list the rule as judged."""
+
+    def listed(self, protocol, **keys):
+        self.scenario(**{"protocol": protocol, "nodes": 3, "duration": "3 s", "network": {"latency": "1 ms"}, **keys})
+        done = subprocess.run([PROGRAM, "run", "s.json", "--json", "--no-write", "--fabric", "loop"],
+                              cwd=self.folder, capture_output=True, text=True)
+        self.assertIn(done.returncode, (0, 2), done.stdout + done.stderr)
+        return {check["name"]: check["judged"] for check in json.loads(done.stdout)["checks"]}
+
+    def test_leases_need_true_clocks(self):
+        jump = [{"at": "1 s", "clock": {"who": "n1", "jump": "1 ms"}}]
+        for protocol in "raft", "store", "raft_and_flood":
+            self.assertNotIn("stale lease", self.listed(protocol))
+        self.assertTrue(self.listed("raft", config={"reads": "lease"})["stale lease"])
+        self.assertFalse(self.listed("raft", config={"reads": "lease"}, faults=jump)["stale lease"])
+        self.assertFalse(self.listed("store", faults=jump)["lease time lost"])
+        self.assertTrue(self.listed("advanced_bully")["leases overlap"])
+        self.assertFalse(self.listed("advanced_bully", faults=jump)["leases overlap"])
+
+    def test_progress_needs_requests_during_a_lasting_fault(self):
+        full = {"at": "1 s", "full_disk": "n1"}
+        load = {"every": "200 ms", "from": "1 s", "act": "all"}
+        self.assertNotIn("no progress", self.listed("advanced_bully"))
+        self.assertFalse(self.listed("advanced_bully", faults=[full])["no progress"])
+        self.assertFalse(self.listed("advanced_bully", faults=[full, load])["no progress"])
+        self.assertTrue(self.listed("advanced_bully", faults=[full, load], duration="60 s")["no progress"])
+        self.assertFalse(self.listed("one_leader", faults=[full])["no progress"])
+
+    def test_logs_must_have_been_compared(self):
+        keys = {"workload": {"clients": 1, "think": "200 ms"}, "duration": "20 s"}
+        self.assertFalse(self.listed("lamport", **keys)["message lost"])
+        self.assertTrue(self.listed("lamport", expect={"recovers_within": "2 s"}, **keys)["message lost"])
+
+    def test_the_reach_of_a_query_needs_an_undisturbed_network(self):
+        setup = {"files": [{"name": "a", "size": "1 KiB", "on": ["n3"]}],
+                 "orders": [{"at": "1 s", "node": "n1", "search": "a"}]}
+        self.assertTrue(self.listed("flood", setup=setup)["reach"])
+        self.assertNotIn("fetch stalled", self.listed("flood", setup=setup))
+        self.assertFalse(self.listed("flood", setup=setup, faults=[{"at": "2 s", "crash": "n2"}])["reach"])
+        self.assertFalse(self.listed("flood", setup=setup, duration="1001 ms")["search unanswered"])
+
+
 class Stalls(Project):
     def setUp(self):
         super().setUp()

@@ -39,6 +39,8 @@ class AdvancedBullyChanges {
   [[nodiscard]] const Roster& roster() const { return newest_; }  // that anybody goes by
   [[nodiscard]] bool has_vote(NodeId node, const Roster& by) const;
   [[nodiscard]] bool has_released() const { return released_; }
+  // Leases and values across a change of members are judged only with true clocks and no traitor.
+  [[nodiscard]] bool judges_fully() const { return !named_ || (true_clocks_ && exempt_.empty()); }
 
  private:
   struct Node {

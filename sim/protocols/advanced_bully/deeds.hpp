@@ -43,6 +43,7 @@ class AdvancedBullyDeeds {
   void exempt(NodeId node) { at(node).exempt = true; }
   // Disks may forget votes, so that their nodes vote again: any of them may be struck.
   void forgive() { forgiving_ = true; }
+  [[nodiscard]] bool forgives() const { return forgiving_; }
 
   void started(NodeId node, const std::vector<advanced_bully::Record>& durable);
   // `told` is the node's own clock.

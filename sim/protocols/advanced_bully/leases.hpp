@@ -25,6 +25,8 @@ class LeaseWatch {
   void lacks(Instant now, NodeId node);
 
   [[nodiscard]] Duration longest_vacancy() const { return vacancy_; }
+  // False if the mode, a clock fault or a lying disk allows leases to overlap.
+  [[nodiscard]] bool judges() const { return judges_; }
 
  private:
   struct Holder {

@@ -75,11 +75,12 @@ void add_lasting_fault(Sketch& sketch, Json& faults, const std::string& at) {
 }  // namespace
 
 ProgressRule::ProgressRule(const Scenario& scenario, std::string verb, WriteOwed owed)
-    : verb_(std::move(verb)) {
+    : verb_(std::move(verb)), scenario_(&scenario) {
   const auto load = std::find_if(scenario.faults.rbegin(), scenario.faults.rend(), [&](auto& one) {
     return is_steady_load(one) && std::get<Tell>(one.action).verb == verb_;
   });
   if (load == scenario.faults.rend()) return;
+  is_asked_ = true;
   const auto obligation = obligation_of(scenario, owed);
   if (!obligation) return;
   period_ = std::max(obligation->period, load->period * least_requests);
@@ -98,6 +99,25 @@ void ProgressRule::judge(Instant now, std::vector<Violation>& found) {
                        ", although a quorum is healthy and every node is asked",
                    nobody, now});
   period_.reset();
+}
+
+void ProgressRule::list_checks(CheckList& checks) const {
+  const std::string rule = "no progress";
+  if (has_judged_) return;
+  if (period_) {
+    return checks.skipped(rule, "the requests end before the deadline of " + to_text(*period_),
+                          "keep them going for longer");
+  }
+  // Without a lasting fault, the rule "recovery" applies instead.
+  if (const Harms harms = harms_of(*scenario_); !harms.bad_disks && !harms.one_way) {
+    checks.remove(rule);
+  } else if (!is_asked_) {
+    checks.skipped(rule, "nothing is written while a fault lasts",
+                   R"(add a fault such as {"every": "100ms", ")" + verb_ + R"(": "all"})");
+  } else {
+    checks.skipped(rule, "no deadline is known for these faults",
+                   "leave one kind of fault, a healthy quorum and a network without loss");
+  }
 }
 
 void draw_lasting_fault(Sketch& sketch, std::initializer_list<const char*> verbs, WriteOwed owed) {

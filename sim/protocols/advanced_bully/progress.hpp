@@ -12,6 +12,7 @@
 
 #include "sim/check/history.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/world/check_list.hpp"
 #include "sim/world/random_faults/harms.hpp"
 #include "sim/world/random_faults/sketch.hpp"
 
@@ -22,7 +23,8 @@ using WriteOwed = std::optional<Duration> (*)(const Scenario&, const Harms&);
 
 class ProgressRule {
  public:
-  // Judges the scenario's fault {"every": …, verb: "all"}, if there is one.
+  // Judges the scenario's fault {"every": …, verb: "all"}, if there is one. `scenario` outlives
+  // this.
   ProgressRule(const Scenario& scenario, std::string verb, WriteOwed owed);
 
   void succeeded(Instant now);
@@ -30,13 +32,17 @@ class ProgressRule {
   void judge(Instant now, std::vector<Violation>& found);
   // A whole period has been judged.
   [[nodiscard]] bool has_judged() const { return has_judged_; }
+  // The scenario keeps asking every node to write.
+  [[nodiscard]] bool is_asked() const { return is_asked_; }
+  void list_checks(CheckList& checks) const;
 
  private:
   std::string verb_;
   std::optional<Duration> period_;  // none: nothing is judged
   Instant from_, until_;
   Instant latest_;  // success, or from_
-  bool has_judged_ = false;
+  bool has_judged_ = false, is_asked_ = false;
+  const Scenario* scenario_;
 };
 
 // Heals everything, leaves one lasting fault, and keeps telling all nodes the verbs for long enough

@@ -168,6 +168,22 @@ class ElectionWatch {
     figures.emplace_back("recoveries_noted", static_cast<double>(back_));
     figures.emplace_back("longest_vacancy_ms", leases_.longest_vacancy().milliseconds());
   }
+  void list_checks(CheckList& checks) const {
+    progress_.list_checks(checks);
+    if (!leases_.judges()) {
+      checks.skipped("leases overlap", "the mode, a clock or a disk allows leases to overlap",
+                     "use a mode with a quorum, no clock fault beyond the margin, and intact disks");
+    }
+    if (deeds_.forgives()) {
+      checks.skipped("honest node struck", "a node that loses its records may vote twice",
+                     "leave out the faults that damage disks");
+    }
+    if (!lists_.judges_fully()) {
+      checks.skipped("configuration safety",
+                     "leases and values of old members are not followed with wrong clocks or traitors",
+                     "leave out those faults");
+    }
+  }
 
  private:
   struct Seen {

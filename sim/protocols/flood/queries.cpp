@@ -218,6 +218,16 @@ void FloodQueries::judge_hits(Instant now, Instant settled) {
   }
 }
 
+std::optional<Instant> FloodQueries::first_flood(bool is_complete) const {
+  for (const auto& path : paths_) {
+    const Query& query = path->query;
+    if (is_complete ? query.spread == flood::Spread::flood && query.permille >= 1000
+                    : query.spread != flood::Spread::walk)
+      return path->since;
+  }
+  return std::nullopt;
+}
+
 FloodQueries::Sum FloodQueries::sum() const {
   Sum sum;
   sum.queries = paths_.size();

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -44,6 +45,9 @@ class FloodQueries {
   // Of floods that began before `settled`, every hit has come home; a walker may still be on its
   // way. REQUIRES: no message was lost and nobody was away.
   void judge_hits(Instant now, Instant settled);
+  // When the first flood began; with `is_complete`, the first that every peer passes on.
+  [[nodiscard]] std::optional<Instant> first_flood(bool is_complete) const;
+  [[nodiscard]] bool judges_memory() const { return judges_memory_; }
 
   struct Sum {
     std::uint64_t queries = 0, messages = 0, repeated = 0, hits = 0;

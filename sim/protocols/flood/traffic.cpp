@@ -179,8 +179,14 @@ std::optional<NodeId> FloodTraffic::source_for(const flood::Flood& peer, const s
 }
 
 void FloodTraffic::finished(Instant now, const std::vector<const Rogue*>& machines,
-                            std::vector<Violation>& violations) const {
-  if (!longest_stall_ || now - changed_ <= *longest_stall_) return;
+                            std::vector<Violation>& violations) {
+  const auto is_idle = [](const Rogue* machine) {
+    return machine == nullptr || (machine->peer().transfers().fetching().empty() &&
+                                  machine->peer().transfers().queued().empty());
+  };
+  const bool is_due = longest_stall_ && now - changed_ > *longest_stall_;
+  has_judged_stalls_ = is_due || std::all_of(machines.begin(), machines.end(), is_idle);
+  if (!is_due) return;
   for (const Rogue* const machine : machines) {
     if (machine == nullptr) continue;
     const flood::Flood& peer = machine->peer();
@@ -197,6 +203,22 @@ void FloodTraffic::finished(Instant now, const std::vector<const Rogue*>& machin
                             peer.self(), now});
     }
   }
+}
+
+void FloodTraffic::list_checks(CheckList& checks) const {
+  if (fetches_in(setup_) == 0) {
+    for (const char* rule : {"bytes wasted", "fetch stalled"}) checks.remove(rule);
+    return;
+  }
+  const auto skip_unbounded = [&](const char* rule) {
+    checks.skipped(rule, "no bound is known for these faults and this network",
+                   "end all faults with 'heal', leave out rogue peers and clock faults, and keep "
+                   "round trips below the timeouts");
+  };
+  if (!allowance_) skip_unbounded("bytes wasted");
+  if (has_judged_stalls_) return;
+  if (!longest_stall_) return skip_unbounded("fetch stalled");
+  checks.skipped("fetch stalled", "the run ends before the deadline", "make it longer");
 }
 
 }  // namespace lockstep::sim

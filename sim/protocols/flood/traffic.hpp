@@ -18,6 +18,7 @@
 #include "sim/check/history.hpp"
 #include "sim/protocols/flood/format.hpp"
 #include "sim/protocols/flood/rogue.hpp"
+#include "sim/world/check_list.hpp"
 
 namespace lockstep::sim {
 
@@ -37,7 +38,8 @@ class FloodTraffic {
                const flood::Out& effects, std::vector<Violation>& violations);
   // `machines`: by place; null while down.
   void finished(Instant now, const std::vector<const Rogue*>& machines,
-                std::vector<Violation>& violations) const;
+                std::vector<Violation>& violations);
+  void list_checks(CheckList& checks) const;
 
   // In the whole scenario.
   [[nodiscard]] std::int64_t fetches_of(NodeId node) const;
@@ -63,6 +65,7 @@ class FloodTraffic {
   Instant changed_;  // the latest fault, record, request or change of neighbours
   std::map<NodeId, Account> accounts_;
   std::uint64_t wasted_bytes_ = 0;
+  bool has_judged_stalls_ = false;
 };
 
 }  // namespace lockstep::sim

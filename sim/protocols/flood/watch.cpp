@@ -8,6 +8,9 @@
 namespace lockstep::sim {
 namespace {
 
+constexpr const char* disturbed_reason = "faults, rogue peers or the network may disturb a query";
+constexpr const char* disturbed_remedy = "run the scenario on a plain network without faults";
+
 FloodQueries::Bounds bounds_of(const Scenario& scenario, const flood::SearchConfig& config) {
   return {.nodes = scenario.nodes,
           .max_ttl = config.max_ttl,
@@ -213,15 +216,53 @@ bool FloodWatch::settled(const Cluster<Rogue>& cluster) const {
   return true;
 }
 
+// Where latencies are long, neighbours are lost by mistake.
+bool FloodWatch::is_undisturbed() const { return calm_ && !seen_.contains("neighbour_lost"); }
+
 void FloodWatch::finished(Instant now, const Cluster<Rogue>& cluster) {
   traffic_.finished(now, cluster.machines, violations_);
-  const Instant settled = now - farthest_;
-  // Where latencies are long, neighbours are lost by mistake.
-  const bool whole = calm_ && !seen_.contains("neighbour_lost");
-  if (whole) queries_.judge_hits(now, settled);
+  settled_ = now - farthest_;
+  const bool whole = is_undisturbed();
+  if (whole) queries_.judge_hits(now, settled_);
   if (whole) judge_requests(now);
-  if (whole && even_ && dropped_ == 0) queries_.judge_reach(now, settled, plan_.graph);
+  if (whole && even_ && dropped_ == 0) queries_.judge_reach(now, settled_, plan_.graph);
   collect();
+}
+
+void FloodWatch::list_query_checks(CheckList& checks) const {
+  for (const std::string rule : {"hit lost", "reach", "flood miscounted"}) {
+    const bool is_exact = rule != "hit lost";
+    const auto first = queries_.first_flood(is_exact);
+    if (!first) {
+      checks.remove(rule);
+    } else if (!is_undisturbed()) {
+      checks.skipped(rule, disturbed_reason, disturbed_remedy);
+    } else if (is_exact && !even_) {
+      checks.skipped(rule, "the latency varies", "use a constant network.latency");
+    } else if (is_exact && dropped_ > 0) {
+      checks.skipped(rule, "peers dropped queries", "search less often");
+    } else if (*first >= settled_) {
+      checks.skipped(rule, "the run ends before the deadline", "make it longer");
+    }
+  }
+  if (queries_.judges_memory()) return;
+  for (const char* rule : {"passed on twice", "hit off the way", "stormed through"})
+    checks.skipped(rule, "a clock fault changes how long a query is remembered", "leave it out");
+}
+
+void FloodWatch::list_checks(CheckList& checks) const {
+  traffic_.list_checks(checks);
+  list_query_checks(checks);
+  // A request that has been answered needs no deadline.
+  for (const auto& [who, open] : open_) {
+    const bool search = std::holds_alternative<flood::Search>(open.request);
+    const char* rule = search ? "search unanswered" : "fetch failed";
+    if (is_undisturbed()) {
+      checks.skipped(rule, "the run ends before the deadline", "make it longer");
+    } else {
+      checks.skipped(rule, disturbed_reason, disturbed_remedy);
+    }
+  }
 }
 
 void FloodWatch::add_witnesses(std::set<std::string>& witnesses) const {

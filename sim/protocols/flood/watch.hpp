@@ -47,6 +47,7 @@ class FloodWatch {
   [[nodiscard]] std::vector<Violation>& violations() { return violations_; }
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
+  void list_checks(CheckList& checks) const;
 
  private:
   void look_at(const flood::Notice& notice);
@@ -54,6 +55,8 @@ class FloodWatch {
   void ask(Instant now, const flood::Flood& peer, const Requested<flood::Request>& asked);
   void judge_requests(Instant now);
   void collect();
+  [[nodiscard]] bool is_undisturbed() const;
+  void list_query_checks(CheckList& checks) const;
 
   const FloodPlan& plan_;
   FloodQueries queries_;
@@ -79,6 +82,7 @@ class FloodWatch {
   std::uint64_t fetched_ = 0, sources_dropped_ = 0;
   std::uint64_t searches_ = 0, found_ = 0, dropped_ = 0;
   std::vector<Violation> violations_;
+  Instant settled_;  // floods that began earlier had ended when the run did
 };
 
 }  // namespace lockstep::sim

@@ -41,7 +41,10 @@ Watch::Watch(const Scenario& scenario, const Plan& plan)
       waiting_(scenario.nodes),
       durable_(scenario.nodes) {
   for (const auto& one : plan.map.groups) add_twin(one.first);
-  if (plan.setup.system) system_.emplace(plan, rules_.findings(), ledger_);
+  if (!plan.setup.system) return;
+  system_.emplace(plan, rules_.findings(), ledger_);
+  has_maintenance_ = plan.setup.system->maintenance;
+  has_health_deadline_ = plan.setup.system->healthy_within.has_value();
 }
 
 void Watch::add_twin(GroupId group) {
@@ -327,6 +330,21 @@ void Watch::add_figures(std::vector<std::pair<std::string, double>>& figures) co
   figures.emplace_back("aborts", static_cast<double>(counts.aborts));
   figures.emplace_back("most_groups_led", most_led_);
   figures.emplace_back("parcels", static_cast<double>(parcels_));
+}
+
+void Watch::list_checks(CheckList& checks) const {
+  if (!system_) {
+    for (const char* rule : {"lease ends early", "above the level"}) checks.remove(rule);
+  }
+  if (!model_) {
+    for (const char* rule : {"limit exceeded", "inconsistent backup"}) checks.remove(rule);
+  }
+  if (!has_maintenance_) {
+    for (const char* rule : {"group lost", "never healthy"}) checks.remove(rule);
+  } else if (!has_health_deadline_) {
+    checks.skipped("never healthy", "the scenario sets no deadline",
+                   "set setup.system.healthy_within");
+  }
 }
 
 }  // namespace lockstep::sim::sharded

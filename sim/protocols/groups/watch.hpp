@@ -49,6 +49,7 @@ class Watch : public PlainWatch {
   [[nodiscard]] std::string take_news() { return rules_.take_news(); }
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
+  void list_checks(CheckList& checks) const;
 
  private:
   struct Seen {
@@ -99,6 +100,7 @@ class Watch : public PlainWatch {
   WriteOrder order_{rules_.findings()};
   Ledger ledger_{rules_.findings()};
   std::optional<SystemRules> system_;
+  bool has_maintenance_ = false, has_health_deadline_ = false;
   std::size_t reported_ = 0;  // of its violations
   store::Journal journal_;
   std::uint64_t parcels_ = 0;

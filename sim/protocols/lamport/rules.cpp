@@ -281,6 +281,7 @@ void LamportRules::judge_quiet(Instant now, const std::vector<Group>& groups, Du
     if (size > voters.size() / 2)
       expected.insert(quiet_->acknowledged.begin(), quiet_->acknowledged.end());
     judge_group(now, groups[g], expected);
+    has_compared_ = has_compared_ || size > 0;
   }
   quiet_ = look(now, groups);
 }

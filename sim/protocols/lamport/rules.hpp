@@ -56,7 +56,12 @@ class LamportRules {
   // In quiet times. What a group shows at one such look, all of it shows at one that is `patience`
   // later, as equals; and where a majority is, all that was acknowledged is there.
   void judge_quiet(Instant now, const std::vector<Group>& groups, Duration patience);
-  void disturbed() { quiet_.reset(); }
+  void disturbed() {
+    quiet_.reset();
+    has_compared_ = false;
+  }
+  // Whether the logs of some group were compared after the last disturbance.
+  [[nodiscard]] bool has_compared() const { return has_compared_; }
   // At any time: a node keeps what it showed.
   void judge_shown(Instant now, NodeId node, const lamport::Log& log);
 
@@ -110,6 +115,7 @@ class LamportRules {
   std::set<lamport::Origin> acknowledged_;
   std::optional<Quiet> quiet_;
   std::set<std::string> broken_;  // rules that were reported
+  bool has_compared_ = false;
   std::vector<Violation> violations_;
 };
 

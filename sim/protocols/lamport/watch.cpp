@@ -177,4 +177,16 @@ void LamportWatch::add_figures(std::vector<std::pair<std::string, double>>& figu
   figures.emplace_back("longest_wait_ms", longest_wait_.milliseconds());
 }
 
+void LamportWatch::list_checks(CheckList& checks) const {
+  if (rules_.mode() != lamport::Mode::multicast) checks.remove("order differs");
+  if (rules_.has_compared()) return;
+  // Only the comparison of the logs shows that an acknowledged message is missing.
+  CheckList::Entry gap = {.reason = "the logs were never compared after the last fault",
+                          .remedy = "reconnect all nodes, and make the run longer"};
+  const auto listed = checks.entries().find("logs differ");
+  if (listed != checks.entries().end() && listed->second.judged == 0) gap = listed->second;
+  for (const char* rule : {"logs differ", "message twice", "message lost"})
+    checks.skipped(rule, gap.reason, gap.remedy);
+}
+
 }  // namespace lockstep::sim

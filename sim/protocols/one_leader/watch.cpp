@@ -187,4 +187,16 @@ void Watch::add_figures(std::vector<std::pair<std::string, double>>& figures) co
   figures.emplace_back("reads_at_followers", static_cast<double>(follower_reads_));
 }
 
+void Watch::list_checks(CheckList& checks) const {
+  store_.list_checks(checks);
+  log_.list_checks(checks);
+  checks.remove("happened-before");  // the log's checker does not see the messages here
+  (posts_.is_asked() && !acts_.has_judged() ? posts_ : acts_).list_checks(checks);
+  if (!leads_all_) {
+    checks.remove("leaders apart");
+  } else if (apart_since_) {
+    checks.skipped("leaders apart", "the run ends before the deadline", "make it longer");
+  }
+}
+
 }  // namespace lockstep::sim::one_leader

@@ -41,6 +41,7 @@ class Watch {
   [[nodiscard]] std::vector<Violation>& violations() { return actions_.violations(); }
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
+  void list_checks(CheckList& checks) const;
 
  private:
   struct Seen {

@@ -361,4 +361,12 @@ void RaftWatch::add_figures(std::vector<std::pair<std::string, double>>& figures
   figures.emplace_back("entries_committed", static_cast<double>(committed_.value()));
 }
 
+void RaftWatch::list_checks(CheckList& checks) const {
+  if (!leases_) {
+    checks.remove("stale lease");
+  } else if (!true_clocks_) {
+    checks.skipped("stale lease", "a clock fault changes the length of leases", "leave it out");
+  }
+}
+
 }  // namespace lockstep::sim

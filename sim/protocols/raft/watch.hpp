@@ -55,6 +55,7 @@ class RaftWatch {
   [[nodiscard]] std::vector<Violation>& violations() { return violations_; }
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
+  void list_checks(CheckList& checks) const;
 
   // For the exhaustive search (history.cpp).
   [[nodiscard]] CheckedRules checked_rules() const;

@@ -96,4 +96,9 @@ void RaftAndFloodWatch::add_figures(std::vector<std::pair<std::string, double>>&
   flood_.add_figures(figures);
 }
 
+void RaftAndFloodWatch::list_checks(CheckList& checks) const {
+  raft_.list_checks(checks);
+  flood_.list_checks(checks);
+}
+
 }  // namespace lockstep::sim

@@ -56,6 +56,7 @@ class RaftAndFloodWatch {
   [[nodiscard]] std::vector<Violation>& violations() { return violations_; }
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
+  void list_checks(CheckList& checks) const;
 
  private:
   void collect();

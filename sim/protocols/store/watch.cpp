@@ -88,4 +88,10 @@ void Watch::add_figures(std::vector<std::pair<std::string, double>>& figures) co
   add_call_figures(journal_, findings_, figures);
 }
 
+void Watch::list_checks(CheckList& checks) const {
+  RaftWatch::list_checks(checks);
+  if (has_true_clocks_) return;
+  checks.skipped("lease time lost", "a clock fault changes the length of leases", "leave it out");
+}
+
 }  // namespace lockstep::sim::store

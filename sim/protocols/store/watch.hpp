@@ -29,6 +29,7 @@ class Watch : public RaftWatch {
                      const RunOptions& options, Outcome& outcome);
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
+  void list_checks(CheckList& checks) const;
 
  private:
   void look_at_leases(Instant now, NodeId node, const kv::Store& store);

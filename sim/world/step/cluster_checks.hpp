@@ -65,6 +65,7 @@ class ClusterChecks {
     step_.watch.add_witnesses(run_.witnesses);
     step_.watch.add_figures(outcome.figures);
     run_.finish_outcome(outcome);
+    if constexpr (provides::list_checks<P>) step_.watch.list_checks(outcome.checks);
     return outcome;
   }
 
