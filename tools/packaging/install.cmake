@@ -53,6 +53,6 @@ install(EXPORT Lockstep NAMESPACE Lockstep:: FILE LockstepTargets.cmake DESTINAT
 install(CODE "include(\"${PROJECT_SOURCE_DIR}/tools/cmake/public_headers.cmake\")
               install_public_headers(\"${PROJECT_SOURCE_DIR}\" \"${PROJECT_BINARY_DIR}/include\"
                                      \"\${CMAKE_INSTALL_PREFIX}/include/lockstep\")" COMPONENT lockstep-dev)
-write_basic_package_version_file(LockstepConfigVersion.cmake COMPATIBILITY SameMinorVersion)
+write_basic_package_version_file(LockstepConfigVersion.cmake COMPATIBILITY SameMajorVersion)
 install(FILES tools/cmake/LockstepConfig.cmake tools/cmake/LockstepProtocol.cmake ${CMAKE_CURRENT_BINARY_DIR}/LockstepConfigVersion.cmake
         DESTINATION ${package} COMPONENT lockstep-dev)
