@@ -4,6 +4,8 @@
 import itertools
 import re
 
+import shared_variables
+
 FILE_RULES = []
 TREE_RULES = []
 
@@ -126,6 +128,12 @@ _named("foreign_chance", _in_code(
     r"|\bmt19937(?:_64)?\b|\bdefault_random_engine\b",
     "`{}`: draw from lockstep::Random (core/base/random.hpp), which gives the same numbers everywhere",
     lambda s: _core(s) or (s.room == "sim" and not s.is_test)))
+
+
+@tree_rule
+def shared_variable(sources):
+    return shared_variables.unknown_and_stale(sources)
+
 
 # Rooms, and who may include whom: the table of docs/architecture.md says it, and is held to here.
 
