@@ -29,6 +29,12 @@ void OutputWriter::put_word(std::string_view word) {
   out_ += word;
 }
 
+void OutputWriter::put_hex(std::span<const std::uint8_t> bytes) {
+  std::string digits;
+  for (const std::uint8_t byte : bytes) append_two_hex_digits(static_cast<char>(byte), digits);
+  put_word(digits);
+}
+
 void OutputWriter::put_string(std::string_view bytes) {
   if (is_json_ && text::is_utf8(bytes)) {
     out_ += hosted::json_string(bytes);

@@ -2,9 +2,11 @@
 // (core/text/to_text.hpp), nothing is shortened.
 #pragma once
 
+#include <array>
 #include <concepts>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -66,6 +68,10 @@ class OutputWriter {
     }
   }
   void put(const hosted::Payload& value) { put_payload(value); }
+  template <std::size_t N>
+  void put(const std::array<std::uint8_t, N>& bytes) {
+    put_hex(bytes);
+  }
   template <class Tag, class Rep>
   void put(const Strong<Tag, Rep>& value) {
     out_ += is_json_ ? std::to_string(value.value()) : lockstep::to_text(value);
@@ -108,6 +114,7 @@ class OutputWriter {
   void begin_named(std::string_view name);
   void begin_field(bool is_first, std::string_view name);
   void put_word(std::string_view word);
+  void put_hex(std::span<const std::uint8_t> bytes);
   void put_string(std::string_view bytes);
   void put_payload(const hosted::Payload& payload);
   void put_as_text(const hosted::JsonTree& tree);

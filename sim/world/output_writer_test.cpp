@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "core/base/fields.hpp"
+#include "core/quorum/signature.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -49,6 +50,17 @@ TEST_CASE("long strings and lists of an output are whole") {
   const std::string line = written_as(OutputWriter::Form::text, output);
   CHECK(line.find(*output.value) != std::string::npos);
   CHECK(line.ends_with("false:0 false:99] result=empty_output}"));
+}
+
+TEST_CASE("a signature is whole in an output, but not in a trace, and a secret key is in neither") {
+  quorum::Signature signature;
+  signature.bytes.back() = 0xA7;
+  const std::string digits = std::string(126, '0') + "a7";
+  CHECK(written_as(OutputWriter::Form::text, signature) == "signature{bytes=" + digits + "}");
+  CHECK(written_as(OutputWriter::Form::json, signature) ==
+        R"({"type":"signature","body":{"bytes":")" + digits + "\"}}");
+  CHECK(to_text(signature) == "signature{bytes=0000000000000000...(64 bytes)}");
+  CHECK(written_as(OutputWriter::Form::text, quorum::SecretKey()) == "secret_key");
 }
 
 }  // namespace
