@@ -104,9 +104,12 @@ std::string Hosts::archive_for(const HostEntry& host) const {
   std::vector<std::string> tar{"tar", "-chf", "-", "--files-from=/dev/null"};
   if (fs::exists(folder / sim::inputs_name))
     tar.insert(tar.end(), {"-C", folder.string(), std::string(sim::inputs_name)});
-  if (host.program.empty())
-    tar.insert(tar.end(),
-               {"-C", fs::path(local_node_program(placement_)).parent_path(), node_program});
+  if (host.program.empty()) {
+    const fs::path programs = fs::path(local_node_program(placement_)).parent_path();
+    tar.insert(tar.end(), {"-C", programs, node_program});
+    // The programs of a release load their libraries from this folder.
+    if (fs::is_directory(programs / "libraries")) tar.emplace_back("libraries");
+  }
   Finished packed = run_tool(tar);
   if (packed.end != End{})
     throw RunFailed(fmt::format("cannot pack the files for {}: tar ended with {}: {}",

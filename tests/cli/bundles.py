@@ -84,7 +84,7 @@ def check_repeated(context):
         says(checks, program.run("replay", "a:b.tar.zst", cwd=folder), 73, "already exists")
         root = folder / "results/bundles/a:b"
         checks.equal(crate_of(checks, root)["license"], {"@id": LICENSE}, "the licence is named")
-        checks.that("./lockstep replay" in (root / "README.md").read_text(), "its README says how to repeat it")
+        checks.that("lockstep replay BUNDLE" in (root / "README.md").read_text(), "its README says how to repeat it")
         checks.equal(subprocess.run(["sha256sum", "--quiet", "--check", "SHA256SUMS"], cwd=root).returncode, 0,
                      "sha256sum agrees")
         (root / "notes.txt").write_text("mine")

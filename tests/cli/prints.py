@@ -56,7 +56,7 @@ def check_pdf(context):
         tools.mkdir()
         (tools / "env").symlink_to(shutil.which("env", path=SYSTEM))
         answer = program.run("report", *sources, "-o", folder / "c.pdf", env={"PATH": str(tools)})
-        checks.that(answer.code == 70 and "WeasyPrint is missing; run apt-get install weasyprint" in answer.err,
+        checks.that(answer.code == 70 and "WeasyPrint is missing; install the package weasyprint" in answer.err,
                     "no WeasyPrint is said", answer)
         answer = program.run("report", *sources, "--template", "ieee", "-o", folder / "c", env={"PATH": str(tools)})
         checks.that(answer.code == 70 and "rsvg-convert is missing" in answer.err, "no rsvg-convert as well", answer)

@@ -98,7 +98,7 @@ int bench_explore(const BenchExploreFlags& flags) {
     spin.print("the same in SPIN, without compilation");
     fmt::print("Lockstep is {:.2f} times as fast as SPIN\n", ours.rate() / spin.rate());
   } else {
-    fmt::print("SPIN was not measured; install it with: apt-get install spin gcc\n");
+    fmt::print("SPIN was not measured; install the packages spin and gcc\n");
   }
   return exit_pass;
 }

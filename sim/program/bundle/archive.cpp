@@ -55,20 +55,23 @@ class Workplace {
 };
 
 Finished run_tar(const fs::path& archive, const std::vector<std::string>& options) {
-  for (const char* tool : {"tar", "zstd"}) {
+  const auto require = [](const char* tool) {
     if (!is_in_path(tool))
       throw EngineError(fmt::format(
-          "lockstep: {} is missing, and bundles need it; install the Debian package of that name",
-          tool));
-  }
+          "lockstep: {} is missing, and bundles need it; install the package of that name", tool));
+    return std::string(tool);
+  };
+  const fs::path shipped = fs::path(own_path()).parent_path() / "zstd";  // in a release
+  const std::string tar_program = require("tar");
+  const std::string zstd = fs::exists(shipped) ? shell_word(shipped) : require("zstd");
   // Without --force-local a colon in the name would mean another host.
   std::vector<std::string> words{"env",
                                  "TAR_OPTIONS=",
                                  "LC_ALL=C",
-                                 "tar",
+                                 tar_program,
                                  "--force-local",
                                  "--numeric-owner",
-                                 "--use-compress-program=zstd -q -9 -T1",
+                                 "--use-compress-program=" + zstd + " -q -9 -T1",
                                  "--file",
                                  fs::absolute(archive)};
   words.insert(words.end(), options.begin(), options.end());

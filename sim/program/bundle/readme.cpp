@@ -10,10 +10,10 @@ Results from Lockstep, a deterministic simulator of distributed protocols, with 
 
 ## To repeat them
 
-Run this command in a checkout of Lockstep, preferably at the commit named below. Replace BUNDLE
-with the path of the archive or of this folder.
+Run this command with Lockstep, preferably of the version named below. Replace BUNDLE with the path
+of the archive or of this folder.
 
-    ./lockstep replay BUNDLE
+    lockstep replay BUNDLE
 
 This checks every file, performs every run again, and compares its digest (a hash of all its
 steps), verdict and metrics with those recorded here. Exit code 0: all are the same; 3: some are

@@ -26,8 +26,12 @@ Launcher find_launcher() {
   const auto folder = program.parent_path();
   const auto checkout = folder.parent_path();
   const auto prefix = checkout.parent_path();
-  if (folder == prefix / "lib/lockstep" && is_executable_file(prefix / "bin/lockstep"))
-    return {prefix / "bin/lockstep", "lockstep"};
+  if (folder == prefix / "lib/lockstep") {
+    if (is_executable_file(prefix / "bin/lockstep")) return {prefix / "bin/lockstep", "lockstep"};
+    // pip puts the command of a wheel elsewhere, so that command names itself.
+    const char* const command = std::getenv("_LOCKSTEP_COMMAND");
+    return {command != nullptr ? command : program, "lockstep"};
+  }
   if (folder == checkout / "build" && is_executable_file(checkout / "lockstep"))
     return {checkout / "lockstep", "./lockstep"};
   return {program, folder.filename() / program.filename()};

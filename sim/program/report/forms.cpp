@@ -49,8 +49,8 @@ int written(const std::string& file) {
   return exit_pass;
 }
 
-int missing(const char* what, const char* package) {
-  fmt::print(stderr, "lockstep: {} is missing; run apt-get install {}\n", what, package);
+int missing(const char* what, const char* packages) {
+  fmt::print(stderr, "lockstep: {} is missing; install the package {}\n", what, packages);
   return exit_internal;
 }
 
@@ -76,7 +76,7 @@ int write_pdf(Overview overview, const std::string& file) {
   }
   fs::remove(partial, error);
   if (end.code == no_weasyprint || end.code == no_such_tool)
-    return missing("WeasyPrint", "weasyprint");
+    return missing("WeasyPrint", "weasyprint, from your system or with pip");
   fmt::print(stderr, "{}: WeasyPrint cannot print the page; write report.html and print that\n",
              file);
   return exit_internal;
@@ -95,7 +95,8 @@ int write_ieee(const Overview& overview, const std::string& folder) {
                               "--output", path},
                              svg)
                         .end;
-    if (end.code == no_such_tool) return missing("rsvg-convert", "librsvg2-bin");
+    if (end.code == no_such_tool)
+      return missing("rsvg-convert", "librsvg2-bin (Debian, Ubuntu) or librsvg (conda-forge)");
     if (end == End{}) continue;
     fmt::print(stderr, "{}: rsvg-convert cannot draw it; leave it out or draw it again\n", name);
     return exit_bad_scenario;

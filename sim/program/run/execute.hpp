@@ -15,6 +15,8 @@ constexpr std::string_view name_of(FabricKind kind) {
   return kind == FabricKind::simgrid ? "simgrid" : "loop";
 }
 [[nodiscard]] bool simgrid_is_built();
+// Whether SimGrid's module is on the program's library path. Does not load the module.
+[[nodiscard]] bool has_simgrid_module();
 
 // The fabric of a recorded run, by its name. Throws ScenarioError where nothing here repeats it.
 [[nodiscard]] FabricKind fabric_of(const std::string& place, const std::string& name);

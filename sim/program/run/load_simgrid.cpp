@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/program/run/execute.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/world/fabric/simgrid.hpp"
 
@@ -45,6 +46,15 @@ const SimGridModule& loaded_simgrid(const Scenario& scenario) {
 }
 
 }  // namespace
+
+bool has_simgrid_module() {
+#ifdef __GLIBC__
+  static const bool is_found = module_path() != simgrid_module;
+  return is_found;
+#else
+  return true;
+#endif
+}
 
 std::unique_ptr<Fabric> make_simgrid_fabric(const Scenario& scenario) {
   return loaded_simgrid(scenario).make_fabric(scenario);

@@ -11,7 +11,7 @@ void ScenarioFlags::add_to(command_line::Word& word, const std::string& default_
   word.argument("FILE", file, file_is);
   word.flag("--seed N", seed, "override the scenario's seed");
   if (!default_fabric.empty()) {
-    fabric = simgrid_is_built() ? default_fabric : "loop";
+    fabric = simgrid_is_built() && has_simgrid_module() ? default_fabric : "loop";
     word.flag("--fabric", command_line::one_of(fabric, {"simgrid", "loop"}),
               "network backend of the simulator");
   }
