@@ -7,6 +7,7 @@
 #include "sim/scenario/capacities.hpp"
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/parser_tables.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/suggest.hpp"
 
@@ -57,8 +58,9 @@ void read_fault_edit(const Value& value, const ParseContext& context, Edit& edit
   const std::vector<std::string> allowed{"crash",     "restart", "pause",   "resume",
                                          "partition", "cut",     "isolate", "heal"};
   const auto* const tell = std::get_if<Tell>(&fault.action);
+  const std::string_view key = context.tables->spec_of(fault.action).key;
   if (tell != nullptr ? !is_editable_request(context.format, tell->verb)
-                      : std::count(allowed.begin(), allowed.end(), key_of(fault.action)) == 0)
+                      : std::count(allowed.begin(), allowed.end(), key) == 0)
     value.fail("an edit cannot have this action; move it to 'faults'");
   edit.index = add_dormant_fault(scenario, std::move(fault));
 }

@@ -1,5 +1,5 @@
-// How the scenario reader finds the format of a protocol. The registry of protocols
-// (sim/world/registry.cpp) defines these functions.
+// Finds the format of a protocol. The registry (sim/world/registry.cpp) defines these functions,
+// and the parser gets them through its tables (sim/scenario/parser_tables.hpp).
 #pragma once
 
 #include <string>

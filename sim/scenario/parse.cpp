@@ -6,20 +6,22 @@
 #include <set>
 
 #include "sim/scenario/capacities.hpp"
-#include "sim/scenario/claims/parse.hpp"
 #include "sim/scenario/capacities.hpp"
+#include "sim/scenario/claims/parse.hpp"
 #include "sim/scenario/edits.hpp"
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/extends.hpp"
 #include "sim/scenario/format_lookup.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parse_twins_sweep.hpp"
+#include "sim/scenario/parser_tables.hpp"
 #include "sim/scenario/processors.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/scenario/shared_values.hpp"
 #include "sim/scenario/suggest.hpp"
 #include "sim/scenario/workload_size.hpp"
+#include "sim/scenario/write_json.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -29,20 +31,20 @@ constexpr std::uint32_t most_clients = 100'000;
 constexpr std::size_t most_points = 4096;
 constexpr std::size_t most_sweep_values = 20'000'000;  // points times values of the document
 
-const ProtocolFormat& read_program(const Value& value) {
+const ProtocolFormat& read_program(const ParserTables& tables, const Value& value) {
   const std::string path = find_file(value);
   try {
-    return format_of_program(path);
+    return tables.format_of_program(path);
   } catch (const std::runtime_error& error) {
     value.fail(error.what());
   }
 }
 
-const ProtocolFormat& read_protocol(Reader& top) {
+const ProtocolFormat& read_protocol(const ParserTables& tables, Reader& top) {
   const Value value = top.need("protocol");
-  if (value.json().is_string() && names_program(value.string())) return read_program(value);
-  const std::vector<std::string> names = protocol_names();
-  const ProtocolFormat& format = format_named(names[value.choice(names)]);
+  if (value.json().is_string() && names_program(value.string())) return read_program(tables, value);
+  const std::vector<std::string> names = tables.protocol_names();
+  const ProtocolFormat& format = tables.format_named(names[value.choice(names)]);
   if (!format.program.empty())
     value.fail("a program that this command has loaded has the same name; use two commands");
   return format;
@@ -92,14 +94,14 @@ void read_protocol_parts(Reader& top, const ProtocolFormat& format, Scenario& sc
     format.judge_parts(config.value(), setup.value(), scenario.nodes);
 }
 
-Scenario read_resolved(const Document& document) {
+Scenario read_resolved(const ParserTables& tables, const Document& document) {
   Reader top(document);
   Scenario scenario;
   scenario.file = document.name();
   const Value version = top.need("format");
   if (version.integer(0, std::numeric_limits<std::uint32_t>::max()) != 1)
     version.fail("format " + version.json().dump() + " is not known; write 1");
-  const ProtocolFormat& format = read_protocol(top);
+  const ProtocolFormat& format = read_protocol(tables, top);
   scenario.protocol = format.name;
   scenario.format = &format;
   scenario.title = top.need("title").string();
@@ -111,7 +113,8 @@ Scenario read_resolved(const Document& document) {
   scenario.duration = top.positive_duration("duration", scenario.duration);
   scenario.until = read_until(top.object("until"), format);
 
-  ParseContext context{format, scenario.nodes, peek_clients(top), scenario.duration};
+  ParseContext context{format, scenario.nodes, peek_clients(top), scenario.duration,
+                       nullptr, false, &tables};
   scenario.network = read_network(top.object("network"), context);
   context.network = &scenario.network;
   scenario.disk = read_disk(top.object("disk"));
@@ -137,13 +140,14 @@ Scenario read_resolved(const Document& document) {
       left->fail_at_key("is allowed only in a file that has its own 'extends' key; leave it out");
   }
   top.finish();
-  scenario.resolved = document.json().dump(2);
+  scenario.resolved = write_json(document.json(), 2);
   return scenario;
 }
 
-Scenario read_scenario(const Document& document) {
+Scenario read_scenario(const ParserTables& tables, const Document& document) {
   const bool shares = document.json().contains("values");
-  Scenario scenario = shares ? read_resolved(with_values(document)) : read_resolved(document);
+  Scenario scenario =
+      shares ? read_resolved(tables, with_values(document)) : read_resolved(tables, document);
   scenario.effective = shares ? document.json().dump(2) : scenario.resolved;
   return scenario;
 }
@@ -178,7 +182,8 @@ std::string describe(const Overrides& point) {
 }
 
 // Every point of the sweep must be a scenario; an error names the point it is at.
-std::vector<PointFormat> read_points(const Document& document, const Scenario& scenario) {
+std::vector<PointFormat> read_points(const ParserTables& tables, const Document& document,
+                                     const Scenario& scenario) {
   if (scenario.sweep.axes.empty()) return {{{}, scenario.format, figures_of(scenario)}};
   Reader top(document);
   const Value where = top.need("sweep");
@@ -202,7 +207,7 @@ std::vector<PointFormat> read_points(const Document& document, const Scenario& s
         own->fail_at_key(
             "applies to the whole sweep; move it to the top-level 'expect' and select points with "
             "'where'");
-      const Scenario one = read_scenario(at_point);
+      const Scenario one = read_scenario(tables, at_point);
       points.push_back({point, one.format, figures_of(one)});
     } catch (const ScenarioError& error) {
       where.fail("at the point " + describe(point) + ": " + error.what());
@@ -211,12 +216,12 @@ std::vector<PointFormat> read_points(const Document& document, const Scenario& s
   return points;
 }
 
-Scenario read_whole(Document document, const Overrides& overrides) {
+Scenario read_whole(const ParserTables& tables, Document document, const Overrides& overrides) {
   document = extended(std::move(document));
   set_all(document, overrides);
-  Scenario scenario = read_scenario(document);
+  Scenario scenario = read_scenario(tables, document);
   refuse_idle_values(document);
-  const auto points = read_points(document, scenario);
+  const auto points = read_points(tables, document, scenario);
   if (document.json().contains("values")) document = with_values(document);
   if (const auto claims = Reader(document).object("expect").take("sweep"))
     scenario.sweep.claims = read_sweep_claims(*claims, scenario.sweep, points);
@@ -240,13 +245,14 @@ Overrides overrides_from(const std::string& file, const std::vector<std::string>
   return overrides;
 }
 
-Scenario load_scenario(const std::string& path, const Overrides& overrides) {
-  return read_whole(Document::load(path), overrides);
+Scenario load_scenario(const ParserTables& tables, const std::string& path,
+                       const Overrides& overrides) {
+  return read_whole(tables, Document::load(path), overrides);
 }
 
-Scenario parse_scenario(const std::string& name, std::string_view text,
+Scenario parse_scenario(const ParserTables& tables, const std::string& name, std::string_view text,
                         const Overrides& overrides) {
-  return read_whole(Document::from_text(name, text), overrides);
+  return read_whole(tables, Document::from_text(name, text), overrides);
 }
 
 std::vector<Overrides> sweep_points(const Sweep& sweep) {
@@ -266,12 +272,12 @@ std::vector<Overrides> sweep_points(const Sweep& sweep) {
   return points;
 }
 
-Scenario scenario_at(const Scenario& scenario, const Overrides& point) {
+Scenario scenario_at(const ParserTables& tables, const Scenario& scenario, const Overrides& point) {
   Document document = Document::from_text(scenario.file, scenario.effective);
   document.erase("sweep");
   document.erase("expect.sweep");
   set_point(document, scenario.sweep, point);
-  Scenario at_point = read_scenario(document);
+  Scenario at_point = read_scenario(tables, document);
   if (predates_queues(scenario)) at_point.network.queues = false;
   return at_point;
 }

@@ -4,6 +4,7 @@
 #include "sim/scenario/fault_estimates.hpp"
 #include "sim/scenario/fault_spec.hpp"
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/parser_tables.hpp"
 #include "sim/scenario/suggest.hpp"
 
 namespace lockstep::sim {
@@ -11,10 +12,10 @@ namespace {
 
 constexpr std::uint64_t most_strikes = 1'000'000;  // of one fault in one run
 
-std::vector<std::string> action_names(const ProtocolFormat& format) {
+std::vector<std::string> action_names(const ParseContext& context) {
   std::vector<std::string> names;
-  for (const FaultSpec* spec : fault_specs()) names.emplace_back(spec->key);
-  names.insert(names.end(), format.verbs.begin(), format.verbs.end());
+  for (const FaultSpec* spec : context.tables->fault_specs()) names.emplace_back(spec->key);
+  names.insert(names.end(), context.format.verbs.begin(), context.format.verbs.end());
   return names;
 }
 
@@ -38,7 +39,7 @@ Tell read_request(const std::string& verb, const Value& value, const ParseContex
 // Reads the one action of the fault; returns its key.
 std::string read_action(Reader& reader, const ParseContext& context, Fault& fault) {
   std::string found;
-  for (const std::string& key : action_names(context.format)) {
+  for (const std::string& key : action_names(context)) {
     const auto value = reader.take(key);
     if (!value) continue;
     if (!found.empty()) {
@@ -46,7 +47,7 @@ std::string read_action(Reader& reader, const ParseContext& context, Fault& faul
                          "'; split it into two faults");
     }
     found = key;
-    const FaultSpec* spec = find_fault_spec(key);
+    const FaultSpec* spec = context.tables->find_fault_spec(key);
     if (spec != nullptr && spec->needs_disk && !context.format.has_records) {
       value->fail_at_key("the protocol " + context.format.name +
                          " stores nothing on disk; leave this out");
@@ -56,7 +57,7 @@ std::string read_action(Reader& reader, const ParseContext& context, Fault& faul
   if (!found.empty()) return found;
   reader.finish();
   reader.fail("the fault has no action; add an action, " +
-              suggestion("", action_names(context.format)));
+              suggestion("", action_names(context)));
 }
 
 Instant instant_of(const Value& value) { return Instant(value.duration().ns()); }
@@ -148,7 +149,7 @@ Fault read_fault(Reader reader, ParseContext context, bool timed = true) {
     reader.fail(action,
                 "only a request, 'wipe', 'restart' or a single 'crash' can name a second copy; "
                 "name the node, or use 'rounds'");
-  const FaultSpec& spec = spec_of(fault.action);
+  const FaultSpec& spec = context.tables->spec_of(fault.action);
   if (lasts) {
     if (spec.lasts == Lasts::no)
       lasts->fail_at_key("'" + action + "' has no duration; leave 'for' out");

@@ -11,6 +11,10 @@
 namespace lockstep::sim {
 
 // What the parts need of one another.
+struct ParserTables;
+// The tables of this program. Layers above sim/scenario call this; the parser is given the result.
+[[nodiscard]] const ParserTables& parser_tables();
+
 struct ParseContext {
   const ProtocolFormat& format;
   std::uint32_t nodes;
@@ -18,6 +22,7 @@ struct ParseContext {
   Duration duration;
   const Network* network = nullptr;  // once it is read
   bool has_event = false;            // of a fault: there is an "it"
+  const ParserTables* tables = &parser_tables();
 };
 
 [[nodiscard]] Network read_network(Reader network, const ParseContext& context);

@@ -13,6 +13,7 @@
 #include "sim/scenario/markup.hpp"
 #include "sim/scenario/packed_text.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/scenario/parser_tables.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -96,10 +97,10 @@ void keep_platform(std::vector<ReadFile>& files, std::string name, const std::st
 }
 
 // With the files that it imports, at the same relative paths.
-void keep_program(std::vector<ReadFile>& files, const std::string& name, std::string content,
-                  const fs::path& path) {
+void keep_program(const ParserTables& tables, std::vector<ReadFile>& files, const std::string& name,
+                  std::string content, const fs::path& path) {
   keep(files, {name, std::move(content), !has_extension(name, ".py")});
-  for (const std::string& import : format_of_program(path).imports) {
+  for (const std::string& import : tables.format_of_program(path).imports) {
     auto imported = content_of(path.parent_path() / import);
     if (!imported)
       throw ScenarioError(path, {}, "imports", import + " cannot be read; check its permissions");
@@ -155,7 +156,7 @@ std::string find_file(const Value& name) {
             "directory; check the name");
 }
 
-std::vector<NamedFile> files_named_by(const Scenario& scenario) {
+std::vector<NamedFile> files_named_by(const ParserTables& tables, const Scenario& scenario) {
   std::vector<NamedFile> files;
   const auto add = [&](const std::string& text) {
     const Json json = Json::parse(text);
@@ -174,13 +175,13 @@ std::vector<NamedFile> files_named_by(const Scenario& scenario) {
   add(scenario.resolved);
   if (scenario.sweep.axes.empty()) return files;
   for (const Overrides& point : sweep_points(scenario.sweep))
-    add(scenario_at(scenario, point).resolved);
+    add(scenario_at(tables, scenario, point).resolved);
   return files;
 }
 
-std::vector<ReadFile> files_read_by(const Scenario& scenario) {
+std::vector<ReadFile> files_read_by(const ParserTables& tables, const Scenario& scenario) {
   std::vector<ReadFile> files;
-  for (const NamedFile& named : files_named_by(scenario)) {
+  for (const NamedFile& named : files_named_by(tables, scenario)) {
     auto content = content_of(named.path);
     if (!content) {
       throw ScenarioError(scenario.file, {}, named.key,
@@ -194,7 +195,7 @@ std::vector<ReadFile> files_read_by(const Scenario& scenario) {
       }
       keep_platform(files, std::move(name), *content, named.path);
     } else if (named.key == "protocol") {
-      keep_program(files, name, std::move(*content), named.path);
+      keep_program(tables, files, name, std::move(*content), named.path);
     } else {
       keep(files, {std::move(name), std::move(*content)});
     }

@@ -1,0 +1,40 @@
+// Calls the parser with the registered protocols and with all kinds of faults.
+#include "sim/scenario/format_lookup.hpp"
+#include "sim/scenario/parse.hpp"
+#include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/parser_tables.hpp"
+
+namespace lockstep::sim {
+
+const ParserTables& parser_tables() {
+  static constexpr ParserTables tables{.protocol_names = protocol_names,
+                                       .format_named = format_named,
+                                       .format_of_program = format_of_program,
+                                       .fault_specs = fault_specs,
+                                       .find_fault_spec = find_fault_spec,
+                                       .spec_of = spec_of};
+  return tables;
+}
+
+Scenario load_scenario(const std::string& path, const Overrides& overrides) {
+  return load_scenario(parser_tables(), path, overrides);
+}
+
+Scenario parse_scenario(const std::string& name, std::string_view text,
+                        const Overrides& overrides) {
+  return parse_scenario(parser_tables(), name, text, overrides);
+}
+
+Scenario scenario_at(const Scenario& scenario, const Overrides& point) {
+  return scenario_at(parser_tables(), scenario, point);
+}
+
+std::vector<NamedFile> files_named_by(const Scenario& scenario) {
+  return files_named_by(parser_tables(), scenario);
+}
+
+std::vector<ReadFile> files_read_by(const Scenario& scenario) {
+  return files_read_by(parser_tables(), scenario);
+}
+
+}  // namespace lockstep::sim
