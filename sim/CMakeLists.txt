@@ -13,7 +13,7 @@ add_precompiled_header(sim_raft_headers HEADERS ${headers} ${CMAKE_CURRENT_SOURC
 
 # These sources belong to a module or a program below, and to no part.
 file(GLOB simgrid CONFIGURE_DEPENDS world/fabric/simgrid*.cpp)
-file(GLOB mains CONFIGURE_DEPENDS program/main*.cpp)
+file(GLOB mains CONFIGURE_DEPENDS cmd/main*.cpp)
 set_property(DIRECTORY PROPERTY LOCKSTEP_TAKEN_SOURCES ${simgrid} ${mains})
 
 # sim_part(NAME [COLD] FOLDERS FOLDER... [USES PART...]): as add_part. A part is one unit of compilation.
@@ -75,11 +75,16 @@ sim_part(sim_explore FOLDERS search/explore USES sim_hosted sim_search)
 sim_part(sim_guided COLD FOLDERS search/guided USES sim_hosted sim_search)
 sim_part(sim_search FOLDERS search USES sim_world)
 
+# Only the whole program has the benchmarks. The replay of lockstepd's journals is cold, unlike its protocol.
+file(GLOB benchmarks CONFIGURE_DEPENDS protocols/*/bench/*.cpp)
+sim_part(protocols_bench COLD FOLDERS ${benchmarks})
+sim_part(protocol_groups_journal COLD FOLDERS protocols/groups/journal USES protocol_raft core_groups core_journal core_store_state)
+
 # One part for each protocol. It uses the folder of its name in core, and the parts named here.
 set(raft_uses core_kv)
 set(pbft_uses protocol_raft sim_hosted)
 set(store_uses sim_protocols protocol_raft)
-set(groups_uses protocol_store)
+set(groups_uses protocol_store protocol_groups_journal)
 set(bracha_uses sim_hosted)
 set(two_phase_commit_uses sim_hosted)
 set(hotstuff_uses sim_hosted)
@@ -100,10 +105,11 @@ if(LOCKSTEP_UNITY)
   set_source_files_properties(protocols/one_leader/protocol.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
                               COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-expand=8>)
 endif()
-sim_part(sim_built_in COLD FOLDERS protocols/built_in.cpp)  # a small program compiles this file for its one protocol
+sim_part(sim_built_in COLD FOLDERS protocols/built_in.cpp)  # a program may define this file's functions itself
+sim_part(sim_registration COLD FOLDERS cmd/registration.cpp)
 sim_part(sim_protocols COLD FOLDERS protocols)
 
-sim_part(sim_real COLD FOLDERS real USES sim_hosted protocol_raft core_groups core_journal core_store_state)
+sim_part(sim_real COLD FOLDERS real USES sim_hosted core_journal)
 
 sim_part(sim_report_comparison COLD FOLDERS report/comparison report/history USES sim_report sim_check_external)
 sim_part(sim_report COLD FOLDERS report USES sim_world)
@@ -132,9 +138,12 @@ set_source_files_properties(${page} ${papers} PROPERTIES SKIP_PRECOMPILE_HEADERS
 
 # Everything but SimGrid and the program, so that tests and fuzzers build without SimGrid.
 get_directory_property(parts LOCKSTEP_PARTS)
+list(REMOVE_ITEM parts protocols_bench)
 add_library(lockstep_sim STATIC)
 add_objects(lockstep_sim ${parts})
 target_link_libraries(lockstep_sim PUBLIC lockstep_core ${libraries} PRIVATE ZLIB::ZLIB)
+# No lower layer refers to the registration, so the linker would leave it in the archive.
+target_link_options(lockstep_sim INTERFACE LINKER:--undefined=lockstep_register_protocols)
 
 # The results folder, and the tables of sweeps, for every program that runs scenarios, and for their tests.
 sim_part(results_tables COLD FOLDERS program/results/sweep program/results/tables USES results_run sim_stats sim_search)
@@ -147,8 +156,9 @@ set_source_files_properties(program/common/version.cpp PROPERTIES SKIP_PRECOMPIL
 
 # The program as a library, for programs with further protocols in them, and ours.
 sim_part(program_run COLD FOLDERS program/run USES results_run arguments)
-sim_part(program_fuzz COLD FOLDERS program/fuzz USES program_run results_tables sim_guided)
-sim_part(program_debug COLD FOLDERS program/debug)
+sim_part(program_fuzz COLD FOLDERS program/fuzz program/sweep/engines.cpp program/sweep/parallel.cpp program/sweep/slurm.cpp
+         USES program_run results_tables sim_guided)
+sim_part(program_debug COLD FOLDERS program/debug USES program_run sim_explore)
 file(GLOB debug_parts CONFIGURE_DEPENDS program/debug/page/*)
 set(debug_page ${CMAKE_CURRENT_BINARY_DIR}/debug_page.cpp)
 add_custom_command(
@@ -159,9 +169,12 @@ add_custom_command(
   VERBATIM)
 target_sources(lockstep_program_debug PRIVATE ${debug_page})
 set_source_files_properties(${debug_page} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
-sim_part(program_rest COLD FOLDERS program)
+sim_part(program_bench COLD FOLDERS program/bench)
+sim_part(program_rest COLD FOLDERS program USES program_fuzz program_debug sim_maelstrom sim_real sim_report_comparison)
+sim_part(program_whole COLD FOLDERS cmd/program.cpp)
 add_library(lockstep_program STATIC)
-add_objects(lockstep_program program_run program_fuzz program_debug program_rest)
+add_objects(lockstep_program program_run program_fuzz program_debug program_rest program_bench protocols_bench
+            program_whole)
 target_link_libraries(lockstep_program PUBLIC lockstep_results lockstep_command_line)
 # What others are measured against is compiled as they are.
 set_source_files_properties(program/bench/bare_loop.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>
@@ -172,38 +185,21 @@ add_library(lockstep_author INTERFACE)
 target_link_libraries(lockstep_author INTERFACE lockstep_sim)
 target_include_directories(lockstep_author INTERFACE $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/hosted/author>
                                                      $<INSTALL_INTERFACE:include/lockstep/sim/hosted/author>)
-add_library(lockstep_author_main STATIC program/main_author.cpp)
+add_library(lockstep_author_main STATIC cmd/main_author.cpp)
 target_link_libraries(lockstep_author_main PUBLIC lockstep_program)
 compile_lightly(lockstep_author_main)
 target_precompile_headers(lockstep_author_main REUSE_FROM sim_headers)
 
 function(sim_program name)
   target_link_libraries(${name} PRIVATE lockstep_allocator)
-  compile_lightly(${name})
-  target_precompile_headers(${name} REUSE_FROM sim_headers)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}
                         BUILD_WITH_INSTALL_RPATH ON INSTALL_RPATH "$ORIGIN;$ORIGIN/../lib/lockstep")
 endfunction()
-add_executable(lockstep program/main.cpp)
+add_executable(lockstep cmd/main.cpp)
 target_link_libraries(lockstep PRIVATE lockstep_program)
+compile_lightly(lockstep)
+target_precompile_headers(lockstep REUSE_FROM sim_headers)
 sim_program(lockstep)
-
-# A program with one protocol and a few subcommands. Only its main() and its registry are its own.
-function(small_program name main protocol)
-  add_executable(${name} EXCLUDE_FROM_ALL program/${main}.cpp protocols/built_in.cpp)
-  target_compile_definitions(${name} PRIVATE LOCKSTEP_ONLY_PROTOCOL=${protocol}_protocol)
-  link_parts(${name} protocol_${protocol} ${ARGN})
-  target_link_libraries(${name} PRIVATE ${libraries} ZLIB::ZLIB Boost::program_options)
-  set_target_properties(${name} PROPERTIES UNITY_BUILD ${LOCKSTEP_UNITY})
-  sim_program(${name})
-endfunction()
-find_package(Boost 1.74 REQUIRED COMPONENTS program_options)
-small_program(lockstep-demo main_demo raft program_run)
-small_program(lockstep-train main_train raft program_run sim_search)
-# For ./lockstep mutants: a planted bug rebuilds only the protocol that is attacked.
-foreach(protocol ${protocols})
-  small_program(lockstep-fuzz-${protocol} main_fuzz ${protocol} program_fuzz)
-endforeach()
 
 # SimGrid, in a module that is loaded when a run needs it (sim/program/run/load_simgrid.cpp). What it uses of the simulator it
 # finds in the program that loads it.
@@ -221,11 +217,10 @@ if(LOCKSTEP_SIMGRID)
     target_link_options(lockstep_program INTERFACE "LINKER:-rpath,${PROJECT_BINARY_DIR}")
     add_dependencies(lockstep_program lockstep-simgrid)
   endif()
-  target_link_options(lockstep-demo PRIVATE -rdynamic)
-  foreach(program lockstep lockstep-demo)
-    add_dependencies(${program} lockstep-simgrid)
-  endforeach()
+  add_dependencies(lockstep lockstep-simgrid)
   foreach(part program_run program_rest)
     target_compile_definitions(lockstep_${part} PRIVATE LOCKSTEP_HAS_SIMGRID=1)
   endforeach()
 endif()
+
+include(cmd/partial.cmake)

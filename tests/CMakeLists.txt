@@ -138,7 +138,30 @@ lockstep_test(mutants.apply default RUN mutants/apply.py)
 lockstep_test(entry default RUN entry/entry_test.sh)
 lockstep_test(entry.records default RUN entry/records_test.py)
 lockstep_test(released.structs default RUN released/structs_test.py)
+lockstep_test(released.headers quick RUN released/headers_test.py)
 lockstep_test(outside.refused default RUN outside/refused.py)
+
+# What the test `layers` reads: the sources and objects of each part, and the parts of each partial program.
+set(layout "")
+foreach(folder core support sim)
+  get_directory_property(parts DIRECTORY ${PROJECT_SOURCE_DIR}/${folder} LOCKSTEP_PARTS)
+  foreach(part ${parts})
+    string(APPEND layout "sources\t${part}\t$<TARGET_PROPERTY:lockstep_${part},SOURCES>\n"
+                         "objects\t${part}\t$<TARGET_OBJECTS:lockstep_${part}>\n")
+  endforeach()
+endforeach()
+get_directory_property(partial_programs DIRECTORY ${PROJECT_SOURCE_DIR}/sim LOCKSTEP_PARTIAL_PROGRAMS)
+foreach(program ${partial_programs})
+  string(APPEND layout "program\t${program}\t$<TARGET_PROPERTY:${program},LOCKSTEP_LINKED_PARTS>\n")
+endforeach()
+file(GENERATE OUTPUT parts.txt CONTENT "${layout}")
+lockstep_test(layers quick BUILDS lockstep RUN layers/symbols_test.py ${CMAKE_CURRENT_BINARY_DIR}/parts.txt)
+
+# A program of the releases that defines the list of protocols itself, and links only one.
+add_executable(one_protocol EXCLUDE_FROM_ALL released/one_protocol.cpp)
+target_link_libraries(one_protocol PRIVATE lockstep_sim)
+target_compile_options(one_protocol PRIVATE -O0)
+lockstep_test(released.one_protocol default BUILDS one_protocol RUN one_protocol)
 
 # The simulator from outside: SCRIPT PROGRAM [ARGUMENT...]. These tests keep two cores busy.
 
@@ -159,7 +182,8 @@ foreach(script agree constant ping platforms reordering storm)
   simulator_test(fabric.${script} default fabric/${script}.py)
 endforeach()
 simulator_test(cli default cli/cli.py)
-lockstep_test(demo default BUILDS lockstep lockstep-demo RUN cli/demo_test.py $<TARGET_FILE:lockstep>)
+lockstep_test(demo default RUN cli/demo_test.py $<TARGET_FILE:lockstep>
+              BUILDS lockstep lockstep-run lockstep-run-raft lockstep-run-hosted lockstep-fuzz lockstep-engine)
 simulator_test(fuzz default fuzz/fuzz.py)
 simulator_test(python.fuzz_options default python/fuzz_options_test.py)
 simulator_test(python.debugger default python/debugger_test.py)
@@ -305,7 +329,7 @@ endforeach()
 set_tests_properties(dashboard.election PROPERTIES RUN_SERIAL ON)
 
 # Tests that follow the manual.
-simulator_test(pages.commands full pages/commands_test.py BUILDS programs lockstep-demo PACKAGES pages plot report TIMEOUT 1200)
+simulator_test(pages.commands full pages/commands_test.py BUILDS programs PACKAGES pages plot report TIMEOUT 1200)
 lockstep_test(outside full ALONE TIMEOUT 1800 BUILDS programs PACKAGES pages RUN outside/follow.py)
 lockstep_test(released.projects full CORES 2 TIMEOUT 1200 BUILDS programs PACKAGES go pytest
               RUN released/projects_test.py ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER})

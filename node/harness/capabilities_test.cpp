@@ -3,7 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "node/harness/protocols/protocol.hpp"
-#include "sim/protocols/in_lockstepd.hpp"
+#include "sim/real/in_lockstepd.hpp"
 #include "sim/scenario/parse.hpp"
 
 namespace lockstep::processes {

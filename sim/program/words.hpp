@@ -1,7 +1,9 @@
 // The subcommands of the program. Each is in the file of its name, such as scenarios/validate.cpp,
 // sweep/merge.cpp or bench/fuzz.cpp. An invalid command line is refused with
-// command_line::BadUsage; every other failure has its exit code in program.cpp.
+// command_line::BadUsage; every other failure has its exit code in run/start.cpp.
 #pragma once
+
+#include <vector>
 
 #include "support/command_line/word.hpp"
 
@@ -32,5 +34,8 @@ Word report_word();
 Word bundle_word();
 Word maelstrom_word();
 Word calibrate_word();
+
+// All subcommands but `bench`, which needs the built-in protocols.
+std::vector<Word> engine_subcommands();
 
 }  // namespace lockstep::sim

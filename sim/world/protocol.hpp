@@ -23,6 +23,7 @@ struct Protocol {
 
   EncodedMachineFactory make_machine = nullptr;  // for the generic node
   ReplayFactory make_replay = nullptr;           // for the replay of journals
+  ReplayFactory make_server_replay = nullptr;    // for the journals of lockstepd
 };
 
 // These call the factories. A record without factories is asked through its `run` function.

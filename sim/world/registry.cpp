@@ -10,8 +10,10 @@
 namespace lockstep::sim {
 namespace {
 
+constinit LinkedProtocols linked_table;
+
 std::deque<Protocol>& registered() {
-  static std::deque<Protocol> all = detail::built_in_protocols();
+  static std::deque<Protocol> all = linked_protocols().built_in();
   return all;
 }
 
@@ -32,11 +34,24 @@ Protocol* find_protocol(std::string_view name) {
 
 }  // namespace
 
+void register_linked_protocols(const LinkedProtocols& linked) { linked_table = linked; }
+
+const LinkedProtocols& linked_protocols() {
+  if (linked_table.built_in == nullptr)
+    throw std::logic_error(
+        "no protocols are registered; link through Lockstep's CMake targets, or add "
+        "-Wl,--undefined=lockstep_register_protocols");
+  return linked_table;
+}
+
 const std::deque<Protocol>& protocols() { return registered(); }
 
 const Protocol& protocol_named(std::string_view name) {
   const Protocol* const found = find_protocol(name);
   check(found != nullptr, "the scenario reader lets known protocols through only");
+  if (found->run == nullptr)
+    throw std::runtime_error("this program was linked without the protocol " + found->format.name +
+                             "; use ./lockstep, or build the target lockstep and use that");
   return *found;
 }
 
@@ -65,6 +80,8 @@ void add_protocol(Protocol protocol) {
   Protocol& place =
       is_built_in(format.name) ? *find_protocol(format.name) : registered().emplace_back();
   added_names().insert(format.name);
+  // lockstepd keeps its own protocols, whatever replaces them here.
+  if (place.make_server_replay != nullptr) protocol.make_server_replay = place.make_server_replay;
   place = std::move(protocol);
 }
 
@@ -78,7 +95,7 @@ const Protocol& protocol_in(const std::string& path) {
   for (const Protocol& known : registered()) {
     if (known.format.program == absolute) return known;
   }
-  return registered().emplace_back(detail::load_protocol(absolute));
+  return registered().emplace_back(linked_protocols().load(absolute));
 }
 
 void forbid_programs(std::string reason) { programs_forbidden = std::move(reason); }

@@ -10,7 +10,19 @@
 
 namespace lockstep::sim {
 
-// Our own first, each at the same address for good.
+// How the registry reaches the layers above it. sim/cmd/registration.cpp registers this table
+// before main() and before the constructors of static objects.
+struct LinkedProtocols {
+  std::deque<Protocol> (*built_in)() = nullptr;
+  Protocol (*load)(const std::string& absolute_path) = nullptr;
+  Outcome (*run_scheduled)(const Scenario&, const RunOptions&) = nullptr;
+};
+void register_linked_protocols(const LinkedProtocols& linked);
+// Throws std::logic_error if the program was linked without the registration.
+[[nodiscard]] const LinkedProtocols& linked_protocols();
+
+// Our own first, each at the same address for good. In a partial program (sim/cmd/partial.cmake),
+// a protocol that is not linked has a name but no `run`.
 [[nodiscard]] const std::deque<Protocol>& protocols();
 // REQUIRES: a name that one of them has, as in every scenario that was read.
 [[nodiscard]] const Protocol& protocol_named(std::string_view name);
@@ -32,8 +44,8 @@ void add_built_in(Protocol protocol);
 // From now on protocol_in() runs nothing, and throws this message.
 void forbid_programs(std::string reason);
 
-// The registry names no protocol itself. sim/protocols/built_in.cpp defines these functions and
-// run_scheduled, so that a small program can link one protocol only.
+// The entries of LinkedProtocols, with run_scheduled. sim/protocols/built_in.cpp defines all three,
+// unless a program does so itself in order to link fewer protocols.
 namespace detail {
 [[nodiscard]] std::deque<Protocol> built_in_protocols();
 [[nodiscard]] Protocol load_protocol(const std::string& absolute_path);

@@ -108,6 +108,7 @@ function(link_parts target)
     endif()
   endwhile()
   add_objects(${target} ${needed})
+  set_property(TARGET ${target} PROPERTY LOCKSTEP_LINKED_PARTS ${needed})
 endfunction()
 
 # add_precompiled_header(NAME HEADERS HEADER... [LINKS LIBRARY...]) makes the target NAME for

@@ -1,4 +1,4 @@
-// What a cell of a table says, where a number is wanted; plots/units.py reads the same.
+// What a cell of a table says, where a number is wanted; lockstep/_plots/units.py reads the same.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // Recognises the rows of a spreadsheet that are not measurements: titles, units and summaries.
-// plots/table_layout.py follows the same rules, and docs/how-to/analyse.md describes them.
+// lockstep/_plots/table_layout.py follows the same rules, which docs/how-to/analyse.md describes.
 #pragma once
 
 #include <cstddef>

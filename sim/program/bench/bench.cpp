@@ -1,4 +1,4 @@
-// bench: how fast things are. `bench node` is a program of its own, since it needs real nodes.
+// `bench node` is a program of its own, since it needs real nodes.
 #include "sim/base/process/programs.hpp"
 #include "sim/program/bench/words.hpp"
 
@@ -15,14 +15,6 @@ Word bench_node_word() {
     return become_sibling(words);
   });
   return word;
-}
-
-Word bench_word() {
-  Word bench("bench", "Run a benchmark and compare the result with a baseline.");
-  bench.words = {bench_sim_word(),     bench_node_word(),          bench_fuzz_word(),
-                 bench_explore_word(), bench_lamport_word(),       bench_flood_word(),
-                 bench_predict_word(), bench_advanced_bully_word()};
-  return bench;
 }
 
 }  // namespace lockstep::sim

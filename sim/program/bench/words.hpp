@@ -1,4 +1,5 @@
-// The words behind `bench`, each in the file of its name.
+// The subcommands of `bench`, each in the file of its name. Those that measure one protocol are in
+// sim/protocols/PROTOCOL/bench.
 #pragma once
 
 #include "sim/program/words.hpp"

@@ -31,7 +31,7 @@ FabricKind fabric_of(const std::string& place, const std::string& name) {
 static Outcome simulate_on(const Scenario& scenario, [[maybe_unused]] FabricKind kind,
                            const RunOptions& options) {
   if (scenario.exploration && scenario.exploration->schedule)
-    return run_scheduled(scenario, options);
+    return linked_protocols().run_scheduled(scenario, options);
   std::unique_ptr<Fabric> fabric;
 #ifdef LOCKSTEP_HAS_SIMGRID
   if (kind == FabricKind::simgrid) fabric = make_simgrid_fabric(scenario);

@@ -19,8 +19,9 @@
 #include "sim/program/results/utilisation_files.hpp"
 #include "sim/program/run/debugging.hpp"
 #include "sim/program/run/scenario_flags.hpp"
+#include "sim/program/run/suite.hpp"
 #include "sim/program/run/twice.hpp"
-#include "sim/protocols/in_lockstepd.hpp"
+#include "sim/real/in_lockstepd.hpp"
 #include "sim/report/diagnosis/chain_text.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/ignored_rules.hpp"
@@ -43,9 +44,14 @@ struct RunFlags {
   bool trace = false, json = false, quiet = false, twice = false, no_write = false;
   std::uint64_t trace_steps = 100'000;
   std::optional<std::uint64_t> shiviz_events, break_at;
+  std::vector<std::string> more;  // the arguments after the first
+  std::optional<std::string> junit;
+  unsigned jobs = 1;
+  bool in_suite = false;  // this is one of several runs
 };
 
 constexpr std::size_t most_shiviz_bytes = 64u << 20;
+constexpr const char* unchecked_sweep_note = "expect.sweep is checked only by lockstep sweep";
 
 // On Ctrl-C, the results folder keeps its suffix .partial. Child processes end with this one.
 char interrupted_note[4096];
@@ -62,21 +68,38 @@ void announce_on_interrupt(const std::string& note) {
   signal(SIGTERM, on_interrupt);
 }
 
-void check_placement(RunFlags& flags) {
-  if (flags.on == "hosts" && !flags.hosts)
-    throw BadUsage("--on hosts needs a list of hosts; write run FILE --on hosts HOSTS");
-  if (flags.on != "hosts" && flags.hosts)
-    throw BadUsage("unexpected extra argument '" + *flags.hosts +
-                   "'; only --on hosts takes a second file");
+bool is_folder(const std::string& path) {
+  std::error_code unreadable;  // loading the scenario reports that
+  return std::filesystem::is_directory(path, unreadable);
+}
+
+bool names_scenarios(const std::string& path) {
+  return has_extension(path, ".json") || is_folder(path);
+}
+
+void check_arguments(RunFlags& flags) {
+  if (flags.on == "hosts") {
+    if (flags.more.empty())
+      throw BadUsage("--on hosts needs a list of hosts; write run FILE --on hosts HOSTS");
+    flags.hosts = flags.more.back();
+    flags.more.pop_back();
+    // `run --on hosts HOSTS FILE` names the files in the other order.
+    if (names_scenarios(*flags.hosts) && !names_scenarios(flags.scenario.file))
+      std::swap(*flags.hosts, flags.scenario.file);
+  }
+  for (const std::string& path : flags.more) {
+    if (names_scenarios(path)) continue;
+    throw BadUsage("unexpected extra argument '" + path +
+                   "'; name a .json file or a folder, or add --on hosts for a list of hosts");
+  }
+}
+
+void check_placement(const RunFlags& flags) {
   if (flags.on != "hosts" && flags.ssh) throw BadUsage("--ssh applies only to --on hosts");
   if (flags.on == "simulator" && !flags.node.empty())
     throw BadUsage("--node applies only to real nodes; add --on processes");
   if (flags.on == "hosts" && flags.node == "lockstepd")
     throw BadUsage("--on hosts starts only generic nodes; omit --node, or use --on processes");
-  // `run --on hosts HOSTS FILE` names the files in the other order.
-  if (flags.hosts && has_extension(*flags.hosts, ".json") &&
-      !has_extension(flags.scenario.file, ".json"))
-    std::swap(*flags.hosts, flags.scenario.file);
   if (flags.on == "simulator") return;
   const std::pair<bool, const char*> simulator_only[] = {
       {flags.trace, "--trace"},
@@ -129,7 +152,7 @@ std::string find_node_program(const RunFlags& flags) {
   if (flags.on_lockstepd != nullptr)
     return flags.lockstepd ? *flags.lockstepd : sibling("lockstepd");
   if (flags.on_generic_nodes == nullptr)
-    throw BadUsage("the demo cannot start generic nodes; use ./lockstep run FILE");
+    throw BadUsage("this program cannot start generic nodes; use ./lockstep run FILE");
   return sibling("lockstep-serve");
 }
 
@@ -155,6 +178,16 @@ Outcome run_on_real_nodes(const RunFlags& flags, const std::string& program,
   return std::move(result.outcome);
 }
 
+// The steps that led to the first violation; empty without one.
+std::string causal_chain(const Scenario& scenario, const Recording& recording,
+                         const Outcome& outcome) {
+  if (outcome.violations.empty()) return {};
+  const diagnosis::TraceIndex trace(recording.lines(), recording.steps_total());
+  const auto explained =
+      diagnosis::explain_violations(trace, outcome.violations, scenario.expect.violates);
+  return diagnosis::chain_text(trace, explained.front());
+}
+
 void print_timeline(const Scenario& scenario, const Recording& recording, const Outcome& outcome) {
   fmt::print("{}\n", emphasised(scenario.title));
   if (!scenario.why.empty()) fmt::print("{}\n", scenario.why);
@@ -162,11 +195,7 @@ void print_timeline(const Scenario& scenario, const Recording& recording, const 
   for (const auto& line : tell_story(recording.lines(), outcome.history, scenario.protocol))
     fmt::print("{}\n", line);
   fmt::print("\n");
-  if (outcome.violations.empty()) return;
-  const diagnosis::TraceIndex trace(recording.lines(), recording.steps_total());
-  const auto explained =
-      diagnosis::explain_violations(trace, outcome.violations, scenario.expect.violates);
-  const std::string chain = diagnosis::chain_text(trace, explained.front());
+  const std::string chain = causal_chain(scenario, recording, outcome);
   if (!chain.empty()) fmt::print("{}\n", chain);
 }
 
@@ -175,8 +204,7 @@ void print_verdict(const RunFlags& flags, const RunRecord& record, bool differs)
   const Outcome& outcome = *record.outcome;
   const bool simulated = flags.on == "simulator";
   for (const auto& reason : outcome.reasons) fmt::print("{}\n", reason);
-  if (!scenario.sweep.claims.empty())
-    fmt::print("expect.sweep is checked only by lockstep sweep\n");
+  if (!scenario.sweep.claims.empty()) fmt::print("{}\n", unchecked_sweep_note);
   if (!scenario.expect.violates.empty() && outcome.verdict == RunVerdict::pass) {
     fmt::print("violated as expected: {}\n", scenario.expect.violates);
   }
@@ -205,7 +233,7 @@ int run(const RunFlags& flags) {
   }
   Recording recording(flags.trace_steps);
   RunOptions options;
-  if (flags.trace || !flags.no_write || (!flags.quiet && !flags.json)) {
+  if (flags.trace || flags.in_suite || !flags.no_write || (!flags.quiet && !flags.json)) {
     options.listener = [&](TraceLine&& line) {
       // With --json, stdout holds only the summary.
       if (flags.trace) fmt::print(flags.json ? stderr : stdout, "{}\n", transcript_line(line));
@@ -245,6 +273,10 @@ int run(const RunFlags& flags) {
   if (flags.json) {
     auto summary = summary_json(record);
     summary["path"] = path;
+    if (options.listener && !outcome.violations.empty())
+      summary["chain"] = causal_chain(scenario, recording, outcome);
+    if (flags.in_suite && !scenario.sweep.claims.empty())
+      summary["reasons"].push_back(unchecked_sweep_note);
     fmt::print("{}\n", json_text(summary));
     return code;
   }
@@ -263,13 +295,29 @@ int run(const RunFlags& flags) {
   return code;
 }
 
+int run_several(const RunFlags& flags) {
+  if (flags.trace || flags.break_at) {
+    throw BadUsage(fmt::format("{} applies only to a single scenario file, without --junit",
+                               flags.trace ? "--trace" : "--break-at"));
+  }
+  Suite suite{flags.more, flags.out, flags.junit, flags.jobs, flags.json, flags.quiet, {}};
+  suite.paths.insert(suite.paths.begin(), flags.scenario.file);
+  suite.run = [&](const std::string& file) {
+    RunFlags one = flags;
+    one.scenario.file = file;
+    one.json = one.in_suite = true;
+    return run(one);
+  };
+  return run_suite(suite);
+}
+
 constexpr const char* run_description =
-    "Run a scenario once, print its timeline and verdict, and write a report. Exit 0 for "
-    "pass, 1 for violated, 2 for undecided.";
+    "Run a scenario once, print its timeline and verdict, and write a report. For several files "
+    "or a folder, print one summary. Exit 0 for pass, 1 for violated, 2 for undecided.";
 
 RunFlags& add_common_flags(Word& word, const std::string& default_fabric) {
   auto& flags = word.keep<RunFlags>();
-  flags.scenario.add_to(word, default_fabric);
+  flags.scenario.add_to(word, default_fabric, "scenario file, or folder of scenario files");
   word.flag("--out FOLDER", flags.out, "write results to FOLDER/<scenario>/<stamp>/");
   word.flag("--trace-steps N", flags.trace_steps,
             "number of steps to record in full for trace.ndjson and the report");
@@ -280,8 +328,10 @@ RunFlags& add_common_flags(Word& word, const std::string& default_fabric) {
   word.flag("--json", flags.json, "print only one JSON object on stdout");
   word.flag("--quiet", flags.quiet, "print only the verdict");
   word.runs([&] {
+    check_arguments(flags);
     check_placement(flags);
-    return run(flags);
+    const bool several = !flags.more.empty() || flags.junit || is_folder(flags.scenario.file);
+    return several ? run_several(flags) : run(flags);
   });
   return flags;
 }
@@ -294,9 +344,12 @@ Word run_word(RealRunner on_generic_nodes) {
   Word word("run", run_description);
   RunFlags& flags = add_common_flags(word, "simgrid");
   flags.on_generic_nodes = on_generic_nodes;
-  word.argument("[HOSTS]", flags.hosts, "with --on hosts: file with one ssh destination per line");
-  word.flag("--on", one_of(flags.on, {"simulator", "processes", "hosts"}),
-            "where to run; processes starts real nodes on this machine, and hosts on HOSTS");
+  word.argument("[MORE]", flags.more,
+                "further files and folders; with --on hosts, the last is a file with one ssh "
+                "destination per line");
+  word.flag(
+      "--on", one_of(flags.on, {"simulator", "processes", "hosts"}),
+      "where to run; processes starts real nodes on this machine, and hosts on other machines");
   word.flag("--node", one_of(flags.node, {"generic", "lockstepd"}),
             "with --on processes: the kind of node to start (default: lockstepd if it contains the "
             "protocol)");
@@ -305,6 +358,8 @@ Word run_word(RealRunner on_generic_nodes) {
   word.flag("--twice", flags.twice,
             "check determinism by running again in another process; exit 3 if the digests differ");
   word.flag("--no-write", flags.no_write, "do not write a results folder");
+  word.flag("--junit FILE", flags.junit, "print a summary, and also write a JUnit XML report");
+  word.flag("--jobs N", within(flags.jobs, 1, 1024), "number of scenarios to run at the same time");
   add_break_flag(word, flags.break_at);
   // For the second process of --twice.
   word.flag("--step-digests FILE", flags.step_digests, "").hidden = true;

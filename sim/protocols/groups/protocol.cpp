@@ -6,6 +6,7 @@
 #include "core/groups/founding.hpp"
 #include "sim/protocols/groups/attacks.hpp"
 #include "sim/protocols/groups/format.hpp"
+#include "sim/protocols/groups/journal/replayed_store.hpp"
 #include "sim/protocols/groups/operator.hpp"
 #include "sim/protocols/groups/watch.hpp"
 #include "sim/protocols/raft/clients.hpp"
@@ -127,7 +128,11 @@ struct SimulatedGroups {
 
 inline namespace built_in {
 Protocol groups_protocol() {
-  return simulated_protocol<SimulatedGroups>(sharded::format(), sharded::attacks());
+  Protocol protocol = simulated_protocol<SimulatedGroups>(sharded::format(), sharded::attacks());
+  protocol.make_server_replay = [](const Scenario& scenario) {
+    return replayed_store(scenario.nodes);
+  };
+  return protocol;
 }
 }  // namespace built_in
 

@@ -10,11 +10,11 @@
 #include "core/text/to_text.hpp"
 #include "sim/base/debugger.hpp"
 #include "sim/real/journal/merge.hpp"
-#include "sim/real/journal/replayed_store.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/fabric/fabric.hpp"
 #include "sim/world/ignored_violations.hpp"
 #include "sim/world/registry.hpp"
+#include "sim/world/replayed_cluster.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -22,7 +22,13 @@ namespace {
 constexpr std::size_t most_findings = 100;
 
 std::unique_ptr<ReplayedCluster> cluster_for(const Scenario& scenario, const NodeJournal& first) {
-  if (first.header().protocol == journal::store_protocol) return replayed_store(scenario.nodes);
+  if (first.header().protocol == journal::store_protocol) {
+    for (const Protocol& protocol : protocols()) {
+      if (protocol.make_server_replay != nullptr) return protocol.make_server_replay(scenario);
+    }
+    refuse_journal(first.directory,
+                   "this program cannot replay the journals of lockstepd; use lockstep");
+  }
   auto cluster = replayed_cluster_for(protocol_named(scenario.protocol), scenario);
   if (!cluster) refuse_journal(first.directory, scenario.protocol + " cannot be replayed");
   return cluster;

@@ -1,5 +1,3 @@
-#include "sim/real/journal/replay.hpp"
-
 #include <doctest/doctest.h>
 
 #include <cstdlib>
@@ -10,6 +8,7 @@
 #include "core/wire/frame.hpp"
 #include "sim/protocols/bully/format.hpp"
 #include "sim/real/journal/merge.hpp"
+#include "sim/real/journal/replay.hpp"
 #include "sim/real/journal/setup.hpp"
 #include "sim/scenario/parse.hpp"
 

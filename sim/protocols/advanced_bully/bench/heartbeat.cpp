@@ -1,4 +1,4 @@
-#include "sim/program/bench/heartbeat.hpp"
+#include "sim/protocols/advanced_bully/bench/heartbeat.hpp"
 
 #include <algorithm>
 #include <chrono>

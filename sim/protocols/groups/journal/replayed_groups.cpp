@@ -1,4 +1,4 @@
-#include "sim/real/journal/replayed_groups.hpp"
+#include "sim/protocols/groups/journal/replayed_groups.hpp"
 
 #include <fmt/core.h>
 

@@ -9,11 +9,11 @@
 
 #include "core/predict/predictor.hpp"
 #include "sim/base/stats/quantiles.hpp"
-#include "sim/program/bench/heartbeat.hpp"
 #include "sim/program/bench/measure.hpp"
 #include "sim/program/bench/words.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/terminal.hpp"
+#include "sim/protocols/advanced_bully/bench/heartbeat.hpp"
 #include "sim/protocols/advanced_bully/predict/rehearsal.hpp"
 
 namespace lockstep::sim {

@@ -11,12 +11,12 @@
 #include <vector>
 
 #include "sim/base/stats/quantiles.hpp"
-#include "sim/program/bench/heartbeat.hpp"
 #include "sim/program/bench/measure.hpp"
 #include "sim/program/bench/words.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/terminal.hpp"
 #include "sim/program/run/execute.hpp"
+#include "sim/protocols/advanced_bully/bench/heartbeat.hpp"
 #include "sim/protocols/advanced_bully/predict/ailing_rooms.hpp"
 #include "sim/scenario/parse.hpp"
 

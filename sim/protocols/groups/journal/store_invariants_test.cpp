@@ -1,4 +1,4 @@
-#include "sim/real/journal/store_invariants.hpp"
+#include "sim/protocols/groups/journal/store_invariants.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,12 +1,12 @@
-#include "sim/real/journal/replayed_store.hpp"
+#include "sim/protocols/groups/journal/replayed_store.hpp"
 
 #include <map>
 #include <set>
 
 #include "core/journal/store_state.hpp"
+#include "sim/protocols/groups/journal/replayed_groups.hpp"
+#include "sim/protocols/groups/journal/store_invariants.hpp"
 #include "sim/protocols/raft/adaptor.hpp"
-#include "sim/real/journal/replayed_groups.hpp"
-#include "sim/real/journal/store_invariants.hpp"
 #include "sim/world/replayed.hpp"
 
 namespace lockstep::sim {

@@ -10,7 +10,7 @@
 
 #include "core/groups/node.hpp"
 #include "core/journal/groups_event.hpp"
-#include "sim/real/journal/store_invariants.hpp"
+#include "sim/protocols/groups/journal/store_invariants.hpp"
 #include "sim/world/trace/step.hpp"
 
 namespace lockstep::sim {

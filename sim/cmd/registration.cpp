@@ -1,0 +1,11 @@
+#include "sim/cmd/registration.hpp"
+
+#include "sim/world/registry.hpp"
+
+// This is not in built_in.cpp, because a program may define that file's functions itself.
+void lockstep_register_protocols() {
+  namespace sim = lockstep::sim;
+  sim::register_linked_protocols({.built_in = sim::detail::built_in_protocols,
+                                  .load = sim::detail::load_protocol,
+                                  .run_scheduled = sim::run_scheduled});
+}
