@@ -29,7 +29,7 @@ from typing import Any, NoReturn
 
 ROOT = Path(__file__).resolve().parent.parent
 ADAPTERS = ROOT / "docs" / "examples" / "libraries"
-SIMULATOR = ROOT / "build" / "lockstep"
+SIMULATOR = os.environ.get("LOCKSTEP_PROGRAM") or ROOT / "build" / "lockstep"
 NAMES = ("pysyncobj", "etcd", "libraft")
 RECOVERY_SECONDS = 3
 

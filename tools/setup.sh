@@ -30,13 +30,18 @@ add_work() {
   esac
 }
 
+# steps_ahead FOLDER TARGET…: prints the steps that ninja will take, or nothing if FOLDER is not built with ninja.
+steps_ahead() {
+  [[ -e $1/build.ninja ]] || return 0
+  # With its own file, a dry run would end at the step that checks whether to configure again.
+  [[ -L $1/dry_run.ninja ]] || ln -sf build.ninja "$1/dry_run.ninja" || return
+  "${build_env[@]}" ninja -C "$1" -f dry_run.ninja -n "${@:2}" 2>&1
+}
+
 # work_ahead FOLDER TARGET…: the sum for all steps that ninja will take, or 0 if that is unknown.
 work_ahead() {
   local work=0 step
-  # With its own file, a dry run would end at the step that checks whether to configure again.
-  if [[ -e $1/build.ninja ]] && ln -sf build.ninja "$1/dry_run.ninja"; then
-    while read -r step; do add_work "$step"; done < <("${build_env[@]}" ninja -C "$1" -f dry_run.ninja -n "${@:2}" 2>&1)
-  fi
+  while read -r step; do add_work "$step"; done < <(steps_ahead "$@")
   printf '%s\n' "$work"
 }
 
@@ -302,8 +307,16 @@ is_up_to_date() {
   done
 }
 
+# is_compiled PROGRAM: whether the program is there, and needs at most a link to be up to date.
+is_compiled() {
+  local steps
+  is_up_to_date "$1" && return
+  [[ -x $root/build/$1 ]] && steps=$(steps_ahead "$root/build" "$1") && [[ $steps != *Building* ]]
+}
+
 # set_up TARGET…: packages, and a Release build of the targets in build/. `programs` stands for all programs and
-# installed libraries, like the target of that name in CMakeLists.txt.
+# installed libraries, like the target of that name in CMakeLists.txt. A caller that captures stderr names another
+# descriptor in _LOCKSTEP_PROGRESS, so that its user sees the progress.
 set_up() {
   local target targets=()
   for target in "$@"; do
@@ -322,4 +335,4 @@ set_up() {
   build "$root/build" "${targets[*]}" "${plain_build[@]}"
   for target in "${targets[@]}"; do mv -- "$root/build/.building-$target" "$root/build/.built-$target"; done
   release_lock
-}
+} 2>&"${_LOCKSTEP_PROGRESS:-2}"

@@ -34,6 +34,8 @@ completion() {
   exec "$programs/lockstep" --completion "$@" "${names[@]}"
 }
 
+is_partial() { [[ $1 =~ ^lockstep-(run|fuzz|engine) ]]; }
+
 program() { exec "$programs/${targets%% *}" "$@"; }
 
 simulator() { program "$name" "$@"; }
@@ -43,7 +45,7 @@ with_debian_python() {
   exec "${build_env[@]}" LOCKSTEP_PYTHON="${LOCKSTEP_PYTHON:-$(PATH=$caller_path command -v python3)}" "$@"
 }
 
-report() { with_debian_python "$programs/lockstep" report "$@"; }
+report() { with_debian_python "$programs/$targets" report "$@"; }
 
 # PYTHONSAFEPATH hides a module named "plots" in the current directory.
 plots() { with_debian_python PYTHONPATH="$root" PYTHONSAFEPATH=1 python3 -B -m plots "$name" "$@"; }

@@ -100,7 +100,7 @@ bool inspect_path(CommandNeeds& needs, const std::string& subcommand, const std:
     const std::string file = entry->path().string();
     // `run` skips these folders, which may be large.
     const std::string name = entry->path().filename();
-    if (subcommand == "run" && (name.starts_with('.') || name == "results"))
+    if (subcommand == "run" && (name.starts_with('.') || is_among(name, {"results", "corpus"})))
       entry.disable_recursion_pending();
     std::error_code gone;
     if (has_extension(file, ".json") && entry->is_regular_file(gone))
@@ -130,8 +130,8 @@ CommandInputs inputs_of(const std::vector<std::string>& arguments) {
     has_flags = word != "--";
     const std::size_t equals = word.find('=');
     const std::string flag = word.substr(0, equals);
-    if (!is_among(flag,
-                  {"--set", "--on", "--from", "--out", "--junit", "--corpus", "--step-digests"}))
+    if (!is_among(flag, {"--set", "--on", "--from", "--out", "--junit", "--corpus",
+                         "--shard-result", "--step-digests"}))
       continue;
     if (equals == std::string::npos && ++i == arguments.size()) break;
     const std::string value = equals == std::string::npos ? arguments[i] : word.substr(equals + 1);

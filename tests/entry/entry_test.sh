@@ -41,7 +41,8 @@ STUB
   done
   action dpkg-query 'for package in "${@:4}"; do echo "$package installed"; done'
   # The program prints each argument in brackets and exits with 7 when told to `fail`.
-  action ninja 'for target in "${@:5}"; do
+  action ninja '[[ $5 != -n ]] || exit 0
+  for target in "${@:5}"; do
     printf "%s\n" "#!/bin/bash" "printf \"<%s>\" \"\$@\"" "[[ \$1 != fail ]] || exit 7" >"$2/$target"
     chmod +x "$2/$target"
   done
@@ -105,7 +106,7 @@ is 'the calls' "$(<"$calls")" ''
 action ninja 'echo "ninja: no work to do."'
 touch -d '1 hour ago' "$repo/tools/older.cpp"
 entry run
-is 'the calls' "$(sed 's/-j [0-9]*/-j N/' "$calls")" "ninja -C $repo/build -j N lockstep-demo"
+is 'the calls' "$(sed 's/-j [0-9]*/-j N/' "$calls")" "ninja -C $repo/build -j N lockstep-run"
 is 'stderr' "$(<"$folder/err")" ''
 
 fresh 'a changed list of packages is looked at again'
@@ -132,8 +133,9 @@ entry demo
 is 'stdout' "$(<"$folder/out")" "$demo"
 cd / || exit 1
 
-for case in demo:lockstep-demo node:lockstepd 'ctl status:lockstepctl' list:lockstep \
-  'run a.json:lockstep-demo' 'show --on processes:lockstep' 'serve:lockstep-serve' 'bench sim:lockstep' \
+for case in demo:lockstep-run-raft node:lockstepd 'ctl status:lockstepctl' list:lockstep \
+  'run a.json:lockstep-run' 'fuzz a.py:lockstep-fuzz' 'show --on processes:lockstep-engine' \
+  'serve:lockstep-serve' 'bench sim:lockstep' \
   'bench node:lockstep-bench-node lockstepd' \
   'test core.raft:core_raft_tests' 'test tidy:' 'test -N:' 'test quick:core_raft_tests core_kv_tests' \
   'test:core_raft_tests core_kv_tests lockstepd lockstepctl'; do
@@ -143,6 +145,19 @@ for case in demo:lockstep-demo node:lockstepd 'ctl status:lockstepctl' list:lock
   is 'exit code' "$code" 0
   is 'the targets' "$(built)" "${case##*:}"
 done
+
+fresh 'the whole simulator serves every subcommand until one of its sources changes'
+entry list
+touch "$repo/build/build.ninja" "$repo/notes.txt"
+link=$(<"$actions/ninja")
+entry run
+is 'the targets' "$(built)" lockstep
+[[ ! -e $repo/build/.outdated-lockstep ]] || problem 'the whole simulator is marked as outdated'
+touch "$repo/changed.cpp"
+action ninja '[[ $5 != -n ]] || { echo "[1/2] Building CXX object"; exit; }'$'\n'"$link"
+entry run
+is 'the targets after a change' "$(built)" lockstep-run
+[[ -e $repo/build/.outdated-lockstep ]] || problem 'the whole simulator is not marked as outdated'
 
 fresh 'a long build shows a bar and the time left'
 # shellcheck source=/dev/null disable=SC2034  # setup.sh reads root
@@ -260,7 +275,9 @@ action sudo 'if [[ $1 == env ]]; then shift; env "$@"; fi'
 entry report 'a b.pdf' --engine parallel
 is 'stdout' "$(<"$folder/out")" '<report><a b.pdf><--engine><parallel>'
 lacks calls 'apt-get'
-printf '%s\n' '#!/bin/bash' '"$_LOCKSTEP_SET_UP" "${@:2}"' >"$repo/build/lockstep"
+printf '%s\n' '#!/bin/bash' '"$_LOCKSTEP_SET_UP" "${@:2}"' | tee "$repo/build/lockstep-engine" >"$repo/build/lockstep-run"
+chmod +x "$repo/build/lockstep-run"
+cp "$repo/build/.built-lockstep-engine" "$repo/build/.built-lockstep-run"
 entry report --set-up-packages report
 has calls '--no-install-recommends weasyprint'
 entry sweep --set-up-packages parallel

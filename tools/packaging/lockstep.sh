@@ -21,20 +21,25 @@ help_footer() {
   "$programs/lockstep" --help | sed -n '/^  --completion/,$p'
 }
 
+can_plot() {
+  python3 -c 'import importlib.util as u, sys
+sys.exit(sys.version_info < (3, 10) or not all(map(u.find_spec, sys.argv[1:])))' matplotlib pandas scipy 2>/dev/null
+}
+
 prepare() {
-  is_available || refuse 64 "$name needs the source code; run ./lockstep $name in a checkout"
+  is_available || refuse 64 "$name is available only in a checkout of Lockstep's source code"
+  if is_partial "$targets"; then targets=lockstep; fi
   case $targets in
-    lockstep-demo) targets=lockstep ;;
     lockstepd | lockstepctl)
       programs=$prefix/bin
       [[ -x $programs/$targets ]] || refuse 70 "this needs $targets; install the package lockstep-node"
       ;;
   esac
   if [[ $packages == plot ]]; then
-    PATH=/usr/bin:$PATH # Debian's packages belong to Debian's Python
-    python3 -c 'import importlib.util as u, sys; sys.exit(not all(map(u.find_spec, sys.argv[1:])))' \
-      matplotlib pandas scipy 2>/dev/null ||
-      refuse 70 'plotting needs Python packages; run apt-get install python3-matplotlib python3-pandas python3-scipy'
+    # The system's packages belong to the system's Python.
+    can_plot || { PATH=/usr/bin:$PATH && can_plot; } ||
+      refuse 70 "plotting needs Python 3.10 or later with matplotlib, pandas and scipy; install them with pip, or as \
+the packages python3-matplotlib, python3-pandas and python3-scipy"
   fi
   if [[ $name == list && $# == 0 && ! -d scenarios ]]; then cd -- "$root" || exit 70; fi
 }

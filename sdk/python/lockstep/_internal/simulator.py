@@ -11,7 +11,7 @@ from typing import Any, Iterable, Mapping
 
 from ..errors import UserError, why
 from .folders import Place
-from .installation import COMMAND, PROGRAM, ROOT
+from .installation import COMMAND, IS_CHECKOUT, PROGRAM, ROOT
 
 JUDGED = (0, 1, 2, 3)  # exit codes: pass, violated, undecided, not deterministic
 
@@ -40,11 +40,26 @@ def flag_words(name: str, value: Any) -> list[str]:
     return [f"{flag}={one}" for one in (value if isinstance(value, list) else [value])]
 
 
-def call(word: str, scenario: Place, changes: Mapping[str, Any], *switches: str, **flags: Any) -> str:
+def _needs_build() -> bool:
+    """Whether this is a checkout in which ./lockstep has built only parts of the current simulator."""
+    outdated = ROOT / "build/.outdated-lockstep"
+    if not os.path.exists(PROGRAM):
+        return (ROOT / "build/.configured").exists()
+    return outdated.exists() and outdated.stat().st_mtime > os.path.getmtime(PROGRAM)
+
+
+def _find_program() -> str:
     import shutil
+    if named := os.environ.get("LOCKSTEP_PROGRAM"):
+        return named
+    if _needs_build():
+        return str(ROOT / "lockstep")
+    return (None if os.path.exists(PROGRAM) else shutil.which("lockstep")) or str(PROGRAM)
+
+
+def call(word: str, scenario: Place, changes: Mapping[str, Any], *switches: str, **flags: Any) -> str:
     import subprocess
-    installed = None if os.path.exists(PROGRAM) else shutil.which("lockstep")
-    program = os.environ.get("LOCKSTEP_PROGRAM") or installed or str(PROGRAM)
+    program = _find_program()
     file = scenario_path(scenario)
     words = [program, word, file, *switches]
     words += [part for name, value in flags.items() for part in flag_words(name, value)]
@@ -52,12 +67,18 @@ def call(word: str, scenario: Place, changes: Mapping[str, Any], *switches: str,
         path = re.sub(r"__(\d+)(?=__|$)", r"[\1]", name).replace("__", ".")
         words += ["--set", f"{path}={json.dumps(value, default=plain, ensure_ascii=False)}"]
     environment = os.environ | {"LOCKSTEP_PYTHON": os.environ.get("LOCKSTEP_PYTHON") or sys.executable or ""}
+    # A build may take minutes, so ./lockstep reports its progress on our own stderr.
+    progress = [os.dup(2)] if program == str(ROOT / "lockstep") else []
+    environment |= {"_LOCKSTEP_PROGRESS": str(descriptor) for descriptor in progress}
     try:
         done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", errors="replace",
-                              env=environment)
+                              env=environment, pass_fds=progress)
     except OSError as error:
-        raise UserError(f"{program}: {why(error)}; ./lockstep list builds it, or name another one in "
-                        "LOCKSTEP_PROGRAM") from None
+        advice = f"./lockstep {word} builds it" if IS_CHECKOUT else "install the wheel lockstep-sim"
+        raise UserError(f"{program}: {why(error)}; {advice}, or name another one in LOCKSTEP_PROGRAM") from None
+    finally:
+        for descriptor in progress:
+            os.close(descriptor)
     if done.returncode not in JUDGED or not done.stdout:
         refusal = UserError(done.stderr.strip().removeprefix("lockstep: ") or
                             f"{program}: ended with {done.returncode} and no output; try {COMMAND} {word} {file}")
@@ -69,5 +90,5 @@ def call(word: str, scenario: Place, changes: Mapping[str, Any], *switches: str,
 def log_unjudged(summary: Mapping[str, Any]) -> None:
     """Logs the lines that the command prints. By default, Python writes them to stderr."""
     import logging
-    for line in summary.get("check_warnings", []):
+    for line in summary.get("check_warnings", []) + summary.get("corpus", {}).get("warnings", []):
         logging.getLogger("lockstep").warning("%s", line)
