@@ -2,6 +2,7 @@
 // as the program. A Session lasts for one run, creates the machines and checks their steps.
 #pragma once
 
+#include <any>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -15,6 +16,7 @@
 #include "sim/scenario/protocol_description.hpp"
 
 namespace lockstep::sim {
+class RemoteChecks;
 struct Outcome;
 struct Protocol;
 struct Scenario;
@@ -33,6 +35,10 @@ struct SessionOptions {
   // See isolation/shared_state_check.hpp.
   bool is_recorded = false;  // the steps will be replayed, so earlier runs must leave no trace
   bool is_replay = false;
+  bool is_directed = false;  // a search or a schedule chooses the steps
+  // One place for all sessions of a run: those of its nodes, its clients and its replays. The
+  // Definition decides what to keep there.
+  std::shared_ptr<std::any> shared = std::make_shared<std::any>();
 };
 
 struct MachineOptions {
@@ -85,6 +91,9 @@ class Session {
 
   // Appends the probable mistakes that the run has revealed. They do not change its verdict.
   virtual void add_warnings(std::vector<std::string>& /*warnings*/) const {}
+
+  // For a fork, as in sim::Checker.
+  [[nodiscard]] virtual sim::RemoteChecks* remote_checks() { return nullptr; }
 
   // The session's results. The driver removes the violations that it has reported.
   std::vector<sim::Violation> violations;

@@ -1,13 +1,11 @@
-// What Lockstep does around the nodes of a hosted protocol: it opens and closes their connections,
-// and stops the nodes that have been removed from the cluster. See sim/world/console.hpp.
+// The operator of a hosted protocol (sim/world/console.hpp), which stops the nodes that have been
+// removed from the cluster.
 #pragma once
 
 #include <cstdint>
 #include <set>
 #include <string_view>
-#include <utility>
 
-#include "core/base/random.hpp"
 #include "sim/hosted/administration/requests.hpp"
 #include "sim/hosted/run.hpp"
 #include "sim/world/console.hpp"
@@ -20,17 +18,7 @@ class Operator {
            const RunConfig& config)
       : console_(console), scenario_(scenario), run_(*config.run) {}
 
-  void begin() {
-    const auto& settings = run_.definition.description().connections;
-    if (!settings) return;
-    Connections::Simulator simulator{
-        [this](Duration delay, auto what) { console_.at(console_.now() + delay, std::move(what)); },
-        [this](std::uint32_t from, std::uint32_t to) { return console_.is_cut(from, to); },
-        [this](std::uint32_t node, Payload event) { console_.request(node, std::move(event)); }};
-    run_.connections.emplace(*settings, scenario_.nodes, mix_seed(scenario_.seed, 0x636F6E6E),
-                             std::move(simulator));
-  }
-
+  void begin() {}
   bool takes(std::uint32_t /*node*/, std::string_view verb) {
     if (verb != stop_removed || !run_.removed_nodes) return false;
     run_.members_changed = [this] { console_.at(console_.now(), [this] { follow_members(); }); };

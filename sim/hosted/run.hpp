@@ -10,18 +10,19 @@
 #include <stdexcept>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "core/base/check.hpp"
 #include "core/text/to_text.hpp"
 #include "sim/hosted/administration/removed_nodes.hpp"
 #include "sim/hosted/administration/requests.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
-#include "sim/hosted/connections.hpp"
 #include "sim/hosted/definition.hpp"
 #include "sim/hosted/isolation/shared_state_check.hpp"
 #include "sim/hosted/node_folders.hpp"
 #include "sim/hosted/service/checker.hpp"
 #include "sim/hosted/service/simulated.hpp"
+#include "sim/hosted/step_observer.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/byzantine/declaration.hpp"
@@ -29,12 +30,8 @@
 
 namespace lockstep::hosted {
 
-// What the machines and the checker of one run share. The simulator calls a protocol through
-// static functions, which find the run with current().
+// What the machines and the checker of one run share.
 struct Run {
-  static inline thread_local std::weak_ptr<Run> latest;
-  static std::shared_ptr<Run> current() { return std::shared_ptr<Run>(latest); }
-
   Run(const sim::Scenario& scenario, const sim::RunOptions& run_options, bool is_run)
       : definition(*definition_of(scenario)),
         options{.nodes = scenario.nodes,
@@ -42,10 +39,12 @@ struct Run {
                 .checks = false,
                 .traced = run_options.listener != nullptr,
                 .scenario = &scenario,
-                .real_time = run_options.real != nullptr},
+                .real_time = run_options.real != nullptr,
+                .is_directed = run_options.director != nullptr},
         notices(definition.description(), scenario.nodes,
                 run_options.director ? std::nullopt : scenario.expect.recovers_within),
-        in_world(is_run) {
+        in_world(is_run),
+        observers(run_options.observers) {
     if (notices.has_liveness()) notices.ignore(sim::ignored_rules(scenario));
     const bool is_used = service && (!service->is_optional || scenario.workload.clients > 0);
     if (is_used && in_world) service_checker.emplace(*service, scenario, run_options);
@@ -78,10 +77,19 @@ struct Run {
     }
   }
 
+  // The probable mistakes of the protocol's author that the run has revealed so far.
+  [[nodiscard]] std::vector<std::string> warnings() const {
+    std::vector<std::string> found = definition.description().warnings;
+    if (opened) opened->add_warnings(found);
+    if (opened_clients) opened_clients->add_warnings(found);
+    return found;
+  }
+
   const Definition& definition;
   SessionOptions options;
   NoticeChecker notices;
   bool in_world;  // false on a real node and in a replay, where a step that fails must throw
+  std::vector<StepObserver*> observers;
   std::unique_ptr<Session> opened;
   std::optional<MachineFailed> failure;  // ends the run
   std::uint64_t steps = 0;
@@ -93,13 +101,11 @@ struct Run {
   bool liveness_postponed = false;  // the latest check of liveness gave way to the workload
 
   NodeFolders folders;
-  std::optional<Connections> connections;
   std::optional<RemovedNodes> removed_nodes;  // if the protocol changes its voters
   std::function<void()> members_changed;      // set once removed nodes are being stopped
   SharedStateCheck shared_state;
 };
 
-// Keeps the run alive, also for a real node or a replay, whose objects outlive their factory.
 struct RunConfig {
   std::shared_ptr<Run> run;
   std::string json;

@@ -10,7 +10,6 @@
 #include "sim/check/state_key.hpp"
 #include "sim/hosted/alarms.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
-#include "sim/hosted/choices.hpp"
 #include "sim/hosted/completion.hpp"
 #include "sim/hosted/definition.hpp"
 #include "sim/hosted/operator.hpp"
@@ -29,16 +28,9 @@
 
 namespace lockstep::hosted {
 
-// For sim::Adversary.
-static bool turn_into(Payload& payload, std::string_view name) {
-  const PayloadType* type = find_type(Run::current()->definition.description().messages, name);
-  if (type == nullptr || payload.type == name) return false;
-  convert(payload, *type);
-  return true;
-}
-
 static ClusterView view_of(const sim::Cluster<MachineValue>& cluster) {
   ClusterView view{{}, cluster.groups};
+  view.machines.reserve(cluster.machines.size());
   for (const MachineValue* machine : cluster.machines)
     view.machines.push_back(machine == nullptr ? nullptr : &machine->get());
   return view;
@@ -69,7 +61,6 @@ class SessionWatch : public sim::PlainWatch {
 
   void started(Instant now, NodeId node, const std::vector<Payload>& records,
                std::uint32_t /*wipes*/ = 0) {
-    if (run_.connections) run_.connections->started(node.value() - 1);
     notify(now, node, [&] { run_.session().started(now, node, records); });
   }
   void stepped(Instant now, NodeId node, const MachineValue& machine, const Event& event,
@@ -85,10 +76,10 @@ class SessionWatch : public sim::PlainWatch {
     });
     SeenEvents::record(event);
     note_role(node, machine.get().status().role);
-    StepObserver::notify(now, node, machine.get(), event, effects);
+    for (StepObserver* observer : run_.observers)
+      observer->stepped(now, node, machine.get(), event, effects);
   }
   void crashed(Instant now, NodeId node, const MachineValue& machine) {
-    if (run_.connections) run_.connections->crashed(node.value() - 1);
     run_.notices.crashed(node);
     notify(now, node, [&] { run_.session().crashed(now, node, machine.get()); });
     note_role(node, {});
@@ -124,34 +115,7 @@ class SessionWatch : public sim::PlainWatch {
         report(*std::move(found));
     });
   }
-  void disturbed() {
-    run_.notices.disturbed();
-    if (run_.connections) run_.connections->links_change();
-  }
-  // A connection hides duplicates and damage, and turns any loss into a reset.
-  void transmits(std::uint32_t from, std::uint32_t to, std::uint64_t message,
-                 sim::Channels::Fate& fate) {
-    auto& connections = run_.connections;
-    if (!connections || !connections->carries(from, to)) return;
-    fate.duplicate.reset();
-    if (std::exchange(fate.damage, 0) != 0) fate.lost = "corrupt";
-    if (!connections->can_send(from, to)) {
-      fate.lost = "cut";
-    } else if (fate.lost.empty()) {
-      connections->sent(from, to, message);
-    } else {
-      connections->reset(from, to);
-    }
-  }
-  // Asked just before a node takes a message or a request.
-  bool admits(std::uint32_t from, std::uint32_t to, std::uint64_t message, const Event& event) {
-    auto& connections = run_.connections;
-    if (!connections) return true;
-    if (connections->carries(from, to)) return connections->receives(from, to, message);
-    const auto* asked = std::get_if<Requested<Payload>>(&event);
-    if (asked == nullptr || message != 0 || !is_connection_event(asked->request)) return true;
-    return connections->learns(to, asked->request);
-  }
+  void disturbed() { run_.notices.disturbed(); }
   bool ends_run(std::size_t pending) {
     notify(now_, node_, [&] { end_storm(storm_.scheduled(pending)); });
     return run_.failure.has_value();
@@ -163,7 +127,7 @@ class SessionWatch : public sim::PlainWatch {
   void judge_quiet(Instant now, const Cluster& cluster) {
     // Like any request, an operation may unsettle the nodes until `recovers_within` has passed.
     const sim::Scenario& scenario = *run_.options.scenario;
-    run_.liveness_postponed = latest_client_request_ && !ChoiceScope::is_active() &&
+    run_.liveness_postponed = latest_client_request_ && !run_.options.is_directed &&
                               now - *latest_client_request_ <= scenario.expect.recovers_within;
     if (!run_.liveness_postponed) {
       if (auto violation = unsettled(now, cluster)) report(*std::move(violation));
@@ -256,8 +220,8 @@ class SessionWatch : public sim::PlainWatch {
 // A fork of the run's session, as the watch that the exhaustive search copies.
 class ForkedWatch {
  public:
-  ForkedWatch(std::unique_ptr<Session> session, const std::optional<ServiceChecker>& service)
-      : session_(std::move(session)), service_(service) {}
+  ForkedWatch(std::unique_ptr<Session> session, const Run& run)
+      : session_(std::move(session)), notices_(run.notices), service_(run.service_checker) {}
   ForkedWatch(const ForkedWatch& other)
       : session_(other.session_->fork()), notices_(other.notices_), service_(other.service_) {}
 
@@ -293,6 +257,7 @@ class ForkedWatch {
     session_->finished(now, view_of(cluster));
   }
   std::vector<sim::Violation>& violations() { return session_->violations; }
+  sim::RemoteChecks* remote_checks() { return session_->remote_checks(); }
   void add_witnesses(std::set<std::string>& witnesses) const {
     witnesses.insert(session_->covered.begin(), session_->covered.end());
     notices_.add_witnesses(witnesses);
@@ -301,7 +266,7 @@ class ForkedWatch {
 
  private:
   std::unique_ptr<Session> session_;
-  NoticeChecker notices_ = Run::current()->notices;
+  NoticeChecker notices_;
   std::optional<ServiceChecker> service_;
 };
 
@@ -322,6 +287,8 @@ struct Simulated : WithServiceClients<Run> {
                                          Hook::client_stepped,
                                          Hook::judge_clients,
                                          Hook::well_formed,
+                                         Hook::turn_into,
+                                         Hook::protocol_warnings,
                                          Hook::byzantine,
                                          Hook::checker,
                                          Hook::spell_out,
@@ -344,38 +311,44 @@ struct Simulated : WithServiceClients<Run> {
   struct Byzantine {
     static const Payload& erase(const Payload& payload) { return payload; }
     static const Payload& restore(const Payload& payload, const Payload&) { return payload; }
-    static byzantine::Position position(const Payload& message) {
-      const auto run = Run::current();
-      const auto& locate = run->definition.description().byzantine->position;
-      if (locate && message != run->located.first)
-        run->guarded([&] { run->located = {message, locate(message)}; });
-      return run->located.second;
+    static byzantine::Position position(const Simulated& protocol, const Payload& message) {
+      Run& state = *protocol.run;
+      const auto& locate = state.definition.description().byzantine->position;
+      if (locate && message != state.located.first)
+        state.guarded([&] { state.located = {message, locate(message)}; });
+      return state.located.second;
     }
   };
 
-  static Config config(const sim::Scenario& scenario) {
-    return {Run::current(), config_of(scenario)};
+  [[nodiscard]] Config config(const sim::Scenario& scenario) const {
+    return {run, config_of(scenario)};
   }
-  static Machine make(NodeId node, const sim::Scenario&, const Config& config, std::uint64_t seed,
-                      std::uint32_t wipes = 0) {
-    Run& run = *config.run;
-    const bool has_folder = run.definition.description().folders;
-    return Machine(config.run,
-                   {node, seed, config.json, has_folder ? run.folders.folder_of(node, wipes) : ""});
+  [[nodiscard]] Machine make(NodeId node, const sim::Scenario&, const Config& config,
+                             std::uint64_t seed, std::uint32_t wipes = 0) const {
+    const bool has_folder = run->definition.description().folders;
+    return Machine(
+        run, {node, seed, config.json, has_folder ? run->folders.folder_of(node, wipes) : ""});
   }
   static std::vector<std::vector<Payload>> initial_records(const sim::Scenario&) { return {}; }
   static std::optional<Payload> tell(std::string_view verb) { return request_of(verb); }
-  static bool well_formed(const Payload& message) {
-    const auto* type = find_type(Run::current()->definition.description().messages, message.type);
+  [[nodiscard]] bool well_formed(const Payload& message) const {
+    const auto* type = find_type(run->definition.description().messages, message.type);
     return type != nullptr && conforms(message, *type);
   }
+  bool turn_into(Payload& message, std::string_view name) const {
+    const PayloadType* type = find_type(run->definition.description().messages, name);
+    if (type == nullptr || message.type == name) return false;
+    convert(message, *type);
+    return true;
+  }
+  [[nodiscard]] std::vector<std::string> protocol_warnings() const { return run->warnings(); }
 
   // For the exhaustive search.
-  static std::unique_ptr<sim::Checker> checker(const Watch&) {
-    auto fork = Run::current()->session().fork();
+  [[nodiscard]] std::unique_ptr<sim::Checker> checker(const Watch&) const {
+    auto fork = run->session().fork();
     if (!fork) return nullptr;
     return std::make_unique<sim::CheckerOf<Simulated, ForkedWatch>>(
-        ForkedWatch(std::move(fork), Run::current()->service_checker));
+        ForkedWatch(std::move(fork), *run));
   }
   static void spell_out(const Effect& effect, sim::EncodedEffect& encoded) {
     if (const auto* answer = std::get_if<Answer<Payload>>(&effect))
@@ -389,9 +362,9 @@ struct Simulated : WithServiceClients<Run> {
     return {status.role, status.term, status.commit};
   }
   static std::string state_text(const Machine& machine) { return machine.get().state_text(); }
-  static std::string field(const Machine& machine, const std::string& name) {
+  [[nodiscard]] std::string field(const Machine& machine, const std::string& name) const {
     std::string value = "0";  // readable as any kind of field, should the machine have failed
-    Run::current()->guarded([&] { value = machine.get().field(name); });
+    run->guarded([&] { value = machine.get().field(name); });
     return value;
   }
 };
@@ -410,25 +383,14 @@ static void require_only_messages(const sim::Scenario& scenario) {
 std::unique_ptr<sim::EncodedMachine> make_encoded_machine(const sim::Scenario& scenario) {
   require_only_messages(scenario);
   const auto run = std::make_shared<Run>(scenario, sim::RunOptions(), false);
-  Run::latest = run;
-  return sim::make_encoded_machine<Simulated>(scenario);
+  return std::make_unique<sim::EncodedMachineOf<Simulated>>(scenario, Simulated{{run}});
 }
 
 std::unique_ptr<sim::ReplayedCluster> make_replayed_cluster(const sim::Scenario& scenario) {
   require_only_messages(scenario);
   const auto run = std::make_shared<Run>(scenario, sim::RunOptions(), false);
   run->options.traced = true;  // a child process reports its states only when traced
-  Run::latest = run;
-  return sim::make_replayed_cluster<Simulated>(scenario);
-}
-
-std::vector<std::string> current_warnings() {
-  const auto run = Run::latest.lock();
-  if (!run) return {};
-  std::vector<std::string> warnings = run->definition.description().warnings;
-  if (run->opened) run->opened->add_warnings(warnings);
-  if (run->opened_clients) run->opened_clients->add_warnings(warnings);
-  return warnings;
+  return std::make_unique<sim::Replayed<Simulated>>(scenario, Simulated{{run}});
 }
 
 sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
@@ -442,10 +404,9 @@ sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
                              "a protocol with connections cannot use them; leave this key out");
   }
   const auto run = std::make_shared<Run>(scenario, options, true);
-  Run::latest = run;
-  sim::Outcome outcome = sim::World<Simulated>(scenario, fabric, options).run();
+  sim::Outcome outcome = sim::World<Simulated>(scenario, fabric, options, {{run}}).run();
   complete_outcome(*run, options.director != nullptr, outcome);
-  outcome.protocol_warnings = current_warnings();
+  outcome.protocol_warnings = run->warnings();
   for (const std::string& warning : outcome.protocol_warnings)
     outcome.reasons.push_back("warning: " + warning);
   return outcome;

@@ -2,8 +2,6 @@
 #pragma once
 
 #include <memory>
-#include <string>
-#include <vector>
 
 #include "sim/world/outcome.hpp"
 
@@ -14,8 +12,5 @@ sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
                       const sim::RunOptions& options);
 std::unique_ptr<sim::EncodedMachine> make_encoded_machine(const sim::Scenario& scenario);
 std::unique_ptr<sim::ReplayedCluster> make_replayed_cluster(const sim::Scenario& scenario);
-
-// The probable mistakes of the protocol's author that the current run has revealed so far.
-[[nodiscard]] std::vector<std::string> current_warnings();
 
 }  // namespace lockstep::hosted

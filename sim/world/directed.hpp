@@ -22,6 +22,7 @@ namespace lockstep::sim {
 
 class FaultableSimulation;
 class RealNodes;
+class RemoteChecks;
 class StepChecker;
 class Stepper;
 
@@ -63,6 +64,9 @@ class Checker {
 
   [[nodiscard]] virtual std::vector<Violation>& violations() = 0;
   virtual void add_witnesses(std::set<std::string>& witnesses) const = 0;
+
+  // Null if all checks run in this process.
+  [[nodiscard]] virtual RemoteChecks* remote_checks() { return nullptr; }
 };
 
 struct NodeSnapshot {
@@ -108,6 +112,9 @@ class DirectedWorld {
   virtual void hand_over(RealNodes& nodes) = 0;
   virtual void set_time(Instant now) = 0;
   virtual void finish() = 0;  // as Checker::finished, for the run itself
+
+  // The probable mistakes of the protocol's author that the run and its copies have revealed.
+  [[nodiscard]] virtual std::vector<std::string> warnings() const { return {}; }
 
  protected:
   ~DirectedWorld() = default;

@@ -9,11 +9,13 @@
 #include <cstdint>
 #include <initializer_list>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "sim/check/checked_rules.hpp"
 #include "sim/scenario/byzantine_declaration.hpp"
+#include "sim/world/channels.hpp"
 #include "sim/world/encoded_machine.hpp"
 #include "sim/world/simulated.hpp"
 
@@ -73,8 +75,19 @@ enum class Hook : std::uint8_t {
   // Of the protocol again, because released enumerators keep their values.
   client_connections,
   second_connection,
+  // Of the protocol.
+  turn_into,
+  protocol_warnings,
+  // Of the checker.
+  transmits,
+  admits,
   count
 };
+
+// Released protocols have these hooks without listing them.
+constexpr bool may_be_unlisted(Hook hook) {
+  return hook == Hook::transmits || hook == Hook::admits;
+}
 
 class HookSet {
  public:
@@ -115,20 +128,23 @@ struct Arguments {
   NodeId node;
   std::uint32_t index;
   std::uint64_t number;
+  P& protocol;
+  const Event<Alphabet<P>>& event;
+  Channels::Fate& fate;
 };
 
 // Defines the concept, and the overload of check() that compares it with P::hooks.
-#define LOCKSTEP_HOOK_IF(name, signature, ...)                                        \
-  template <class P>                                                                  \
-  concept name = __VA_ARGS__;                                                         \
-  template <class P>                                                                  \
-  constexpr void check(std::integral_constant<Hook, Hook::name>) {                    \
-    static_assert(name<P> || !P::hooks.contains(Hook::name),                          \
-                  "P::hooks lists Hook::" #name ", which needs " signature            \
-                  "; check the name and the parameters");                             \
-    static_assert(!name<P> || P::hooks.contains(Hook::name),                          \
-                  "the protocol has " signature "; add Hook::" #name " to P::hooks"); \
-  }                                                                                   \
+#define LOCKSTEP_HOOK_IF(name, signature, ...)                                              \
+  template <class P>                                                                        \
+  concept name = __VA_ARGS__;                                                               \
+  template <class P>                                                                        \
+  constexpr void check(std::integral_constant<Hook, Hook::name>) {                          \
+    static_assert(name<P> || !P::hooks.contains(Hook::name),                                \
+                  "P::hooks lists Hook::" #name ", which needs " signature                  \
+                  "; check the name and the parameters");                                   \
+    static_assert(!name<P> || P::hooks.contains(Hook::name) || may_be_unlisted(Hook::name), \
+                  "the protocol has " signature "; add Hook::" #name " to P::hooks");       \
+  }                                                                                         \
   static_assert(static_cast<int>(Hook::name) < 64)
 #define LOCKSTEP_HOOK(name, signature, ...) \
   LOCKSTEP_HOOK_IF(                         \
@@ -142,17 +158,18 @@ struct Arguments {
       })
 
 LOCKSTEP_HOOK(wiped, "P::make(node, scenario, config, seed, wiped)",
-              P::make(a.node, a.scenario, a.config, a.number, a.index));
-LOCKSTEP_HOOK(orders, "P::orders(config)", P::orders(a.config));
+              a.protocol.make(a.node, a.scenario, a.config, a.number, a.index));
+LOCKSTEP_HOOK(orders, "P::orders(config)", a.protocol.orders(a.config));
 LOCKSTEP_HOOK(cluster_operator, "P::Operator", typename P::Operator);
 LOCKSTEP_HOOK(disk_contents, "P::DiskContents", typename P::DiskContents);
 LOCKSTEP_HOOK(released_records_kept, "P::released_records_kept", P::released_records_kept);
-LOCKSTEP_HOOK(shares_memory, "P::shares_memory(message)", P::shares_memory(a.message));
-LOCKSTEP_HOOK(field, "P::field(machine, name)", P::field(std::as_const(a.machine), a.name));
-LOCKSTEP_HOOK(flaw_in, "P::flaw_in(records)", P::flaw_in(a.records));
-LOCKSTEP_HOOK(needs_room, "P::needs_room(message)", P::needs_room(std::as_const(a.message)));
+LOCKSTEP_HOOK(shares_memory, "P::shares_memory(message)", a.protocol.shares_memory(a.message));
+LOCKSTEP_HOOK(field, "P::field(machine, name)", a.protocol.field(std::as_const(a.machine), a.name));
+LOCKSTEP_HOOK(flaw_in, "P::flaw_in(records)", a.protocol.flaw_in(a.records));
+LOCKSTEP_HOOK(needs_room, "P::needs_room(message)",
+              a.protocol.needs_room(std::as_const(a.message)));
 LOCKSTEP_HOOK(hears_full_disk, "P::hears_full_disk", P::hears_full_disk);
-LOCKSTEP_HOOK(well_formed, "P::well_formed(message)", P::well_formed(a.message));
+LOCKSTEP_HOOK(well_formed, "P::well_formed(message)", a.protocol.well_formed(a.message));
 LOCKSTEP_HOOK(has_registers, "P::has_registers", P::has_registers);
 LOCKSTEP_HOOK(byzantine, "P::Byzantine", typename P::Byzantine);
 template <class P, class T>
@@ -162,21 +179,29 @@ concept repair_of = requires(Arguments<P>& a, T& value) {
 LOCKSTEP_HOOK_IF(repair, "P::Byzantine::repair(message, keys)",
                  repair_of<P, typename Alphabet<P>::Message> ||
                      repair_of<P, typename Alphabet<P>::Reply>);
-LOCKSTEP_HOOK(proposal, "P::proposal(number)", P::proposal(a.index));
-LOCKSTEP_HOOK(checker, "P::checker(watch)", P::checker(a.watch));
-LOCKSTEP_HOOK(spell_out, "P::spell_out(effect, encoded)", P::spell_out(a.effect, a.encoded));
+LOCKSTEP_HOOK(proposal, "P::proposal(number)", a.protocol.proposal(a.index));
+LOCKSTEP_HOOK(checker, "P::checker(watch)", a.protocol.checker(a.watch));
+LOCKSTEP_HOOK(spell_out, "P::spell_out(effect, encoded)",
+              a.protocol.spell_out(a.effect, a.encoded));
 // A client's Message is then {attempt, payload}. A reply carries the attempt that it answers, and
 // arrives intact and with its true sender, or not at all.
 LOCKSTEP_HOOK(client_connections, "P::tolerates_duplicate_requests()",
-              P::tolerates_duplicate_requests());
+              a.protocol.tolerates_duplicate_requests());
 LOCKSTEP_HOOK(second_connection, "P::uses_second_connection(message)",
-              P::uses_second_connection(std::as_const(a.message)));
+              a.protocol.uses_second_connection(std::as_const(a.message)));
+LOCKSTEP_HOOK(turn_into, "P::turn_into(message, name)",
+              a.protocol.turn_into(a.message, std::string_view()));
+LOCKSTEP_HOOK(protocol_warnings, "P::protocol_warnings()", a.protocol.protocol_warnings());
 
 LOCKSTEP_HOOK(released, "Machine::released()", a.machine.released());
 LOCKSTEP_HOOK(obsolete, "Machine::obsolete()", a.machine.obsolete());
 
 LOCKSTEP_HOOK(sent, "Watch::sent(message, from)", a.watch.sent(a.number, a.index));
 LOCKSTEP_HOOK(delivered, "Watch::delivered(message, to)", a.watch.delivered(a.number, a.index));
+LOCKSTEP_HOOK(transmits, "Watch::transmits(from, to, message, fate)",
+              a.watch.transmits(a.index, a.index, a.number, a.fate));
+LOCKSTEP_HOOK(admits, "a Watch::admits(from, to, message, event) that returns bool",
+              !a.watch.admits(a.index, a.index, a.number, a.event));
 LOCKSTEP_HOOK(clock_tells, "Watch::clock_tells(now)", a.watch.clock_tells(a.now));
 LOCKSTEP_HOOK(disturbed, "Watch::disturbed()", a.watch.disturbed());
 LOCKSTEP_HOOK(wire_size, "Watch::wire_size(message, encoded)",

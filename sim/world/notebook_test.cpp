@@ -13,10 +13,26 @@
 namespace lockstep::sim::notebook {
 namespace {
 
+std::int64_t setting(const Scenario& scenario, const char* key) {
+  if (scenario.config.empty()) return 0;
+  return nlohmann::json::parse(scenario.config).value(key, std::int64_t{0});
+}
+
 class Watch {
  public:
   static constexpr bool judges_quiet = true;
-  explicit Watch(const Scenario& scenario) : leads_(scenario.nodes) {}
+  explicit Watch(const Scenario& scenario)
+      : leads_(scenario.nodes),
+        mute_(setting(scenario, "mute")),
+        deaf_(setting(scenario, "deaf")) {}
+
+  void transmits(std::uint32_t from, std::uint32_t, std::uint64_t, Channels::Fate& fate) const {
+    if (from + 1 == mute_) fate.lost = "loss";
+  }
+  bool admits(std::uint32_t, std::uint32_t to, std::uint64_t message,
+              const Event<Notebook::Alphabet>&) const {
+    return message == 0 || to + 1 != deaf_;
+  }
 
   void started(Instant, NodeId, const std::vector<Note>&) { changed_ = true; }
   void stepped(Instant now, NodeId node, const Notebook& machine,
@@ -66,14 +82,10 @@ class Watch {
 
  private:
   std::vector<std::optional<Instant>> leads_;
+  std::int64_t mute_, deaf_;  // a node's number, or 0
   std::vector<Violation> violations_;
   bool changed_ = false;
 };
-
-std::int64_t setting(const Scenario& scenario, const char* key) {
-  if (scenario.config.empty()) return 0;
-  return nlohmann::json::parse(scenario.config).value(key, std::int64_t{0});
-}
 
 struct Protocol {
   using Machine = Notebook;
@@ -85,8 +97,8 @@ struct Protocol {
   static Config config(const Scenario& scenario) {
     return {milliseconds(setting(scenario, "beat_ms")), setting(scenario, "echo") != 0};
   }
-  static Machine make(NodeId node, const Scenario& scenario, const Config& config,
-                      std::uint64_t seed) {
+  Machine make(NodeId node, const Scenario& scenario, const Config& config, std::uint64_t seed) {
+    ++made;
     return Notebook(node, scenario.nodes, config, seed);
   }
   static std::vector<std::vector<Note>> initial_records(const Scenario& scenario) {
@@ -101,8 +113,8 @@ struct Protocol {
   static RoleView role(const Machine& machine) {
     return {machine.led() > 0 ? "leader" : "follower", machine.led(), 0};
   }
-  static std::string state_text(const Machine& machine) {
-    std::string text;
+  std::string state_text(const Machine& machine) const {
+    std::string text = label.empty() ? "" : label + " " + std::to_string(made);
     for (const auto& [key, value] : machine.notes()) text += key + "=" + value + " ";
     return text;
   }
@@ -130,7 +142,19 @@ struct Protocol {
     operation.outcome = HistoryOperation::Outcome::ok;
     operation.found = granted.found;
   }
+
+  std::string label;
+  std::uint32_t made = 0;
 };
+
+struct WithWrongHooks : Protocol {
+  struct Watch {
+    void transmits(std::uint32_t from, std::uint32_t to, Channels::Fate& fate);
+    void admits(std::uint32_t, std::uint32_t, std::uint64_t, const Event<Notebook::Alphabet>&);
+  };
+};
+static_assert(provides::transmits<Protocol> && provides::admits<Protocol>);
+static_assert(!provides::transmits<WithWrongHooks> && !provides::admits<WithWrongHooks>);
 
 std::string line_of(const TraceLine& line) {
   return std::visit(
@@ -235,6 +259,31 @@ TEST_CASE("a notebook's story: what is told is written, down after the disk's ti
   CHECK(told.outcome.ended == ms(1000));
   CHECK(seen(told.outcome, "watched"));
   CHECK(told.outcome.figure("watches") == 1);
+}
+
+TEST_CASE("each run has its own instance of the protocol, even inside another run") {
+  const Scenario scenario = two_nodes();
+  Lines states;
+  const auto run_as = [&](std::string label, const std::function<void()>& after_step) {
+    const RunOptions options{.listener = [&](TraceLine&& line) {
+      states.push_back(std::get<TracedStep>(line).state);
+      after_step();
+    }};
+    World<Protocol>(scenario, *make_loop_fabric(scenario), options, {std::move(label)}).run();
+  };
+  run_as("outer", [&] {
+    if (states.size() == 1) run_as("inner", [] {});
+  });
+  CHECK(states == Lines{"outer 1", "inner 1", "inner 2", "outer 2"});
+}
+
+TEST_CASE("a checker can drop a message when it leaves and when it arrives") {
+  Scenario scenario = with({tell(10, 1, "shout"), tell(20, 2, "shout")}, 3);
+  scenario.config = R"({"mute":1,"deaf":3})";
+  const Told told = play(scenario);
+  CHECK(told.of("n1", "ping") == Lines{"21 ms n1 received n2 ping{number=1}"});
+  CHECK(told.of("n2", "ping").empty());
+  CHECK(told.of("n3") == Lines{"0 s n3 started []", "21 ms n3 drops"});
 }
 
 }  // namespace lockstep::sim::notebook

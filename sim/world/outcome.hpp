@@ -15,6 +15,10 @@
 #include "sim/world/message_account.hpp"
 #include "sim/world/trace/step.hpp"
 
+namespace lockstep::hosted {
+class StepObserver;
+}  // namespace lockstep::hosted
+
 namespace lockstep::sim {
 
 class Director;
@@ -86,6 +90,8 @@ struct RunOptions {
   Director* director = nullptr;  // chooses the steps (directed.hpp)
   DigestListener digest_listener = {};
   bool tests_shared_state = true;  // of a hosted protocol; a campaign tests only some of its runs
+  // Each is shown every step of a hosted protocol's nodes, and must outlive the run.
+  std::vector<hosted::StepObserver*> observers = {};
 };
 
 using RunFunction = Outcome (*)(const Scenario&, Fabric&, const RunOptions&);

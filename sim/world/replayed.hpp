@@ -31,7 +31,8 @@ class ReplayedMachines : public ReplayedCluster {
   using Machine = typename P::Machine;
   using Alphabet = typename Machine::Alphabet;
 
-  explicit ReplayedMachines(std::uint32_t nodes) : machines_(nodes) {}
+  explicit ReplayedMachines(std::uint32_t nodes, P protocol = P())
+      : protocol_(std::move(protocol)), machines_(nodes) {}
 
   bool decode(std::string_view event) override { return wire::decode_into(event, event_); }
   std::uint64_t step(NodeId node, Instant now) override {
@@ -40,11 +41,11 @@ class ReplayedMachines : public ReplayedCluster {
     return journal::digest_of(effects_);
   }
   void trace_role(TracedStep& step) const final {
-    set_role(step, P::role(*machines_[step.node.value() - 1]));
+    set_role(step, protocol_.role(*machines_[step.node.value() - 1]));
   }
   void trace_input(TracedStep& step) const override { trace_event(step, event_); }
   void trace_output(TracedStep& step) const override {
-    step.state = P::state_text(*machines_[step.node.value() - 1]);
+    step.state = protocol_.state_text(*machines_[step.node.value() - 1]);
     trace_replayed_effects<Alphabet>(effects_, step);
   }
 
@@ -54,6 +55,7 @@ class ReplayedMachines : public ReplayedCluster {
     return std::get_if<Started<typename Alphabet::Record>>(&event_);
   }
 
+  mutable P protocol_;
   std::vector<std::unique_ptr<Machine>> machines_;  // null while a node is down
   Event<Alphabet> event_;
   Effects<Alphabet> effects_;
@@ -66,8 +68,8 @@ class Replayed final : public ReplayedMachines<P> {
   using Config = typename P::Config;
 
   // The scenario must outlive this object.
-  explicit Replayed(const Scenario& scenario)
-      : ReplayedMachines<P>(scenario.nodes), scenario_(scenario) {}
+  explicit Replayed(const Scenario& scenario, P protocol = P())
+      : ReplayedMachines<P>(scenario.nodes, std::move(protocol)), scenario_(scenario) {}
   ~Replayed() override { this->machines_.clear(); }  // they may refer to the configuration
 
   bool start(Instant at, const journal::Header& header) override {
@@ -104,7 +106,7 @@ class Replayed final : public ReplayedMachines<P> {
   }
 
   bool starts_with_data(NodeId node) const override {
-    const auto initial = P::initial_records(scenario_);
+    const auto initial = this->protocol_.initial_records(scenario_);
     const std::size_t expected = initial.empty() ? 0 : initial[node.value() - 1].size();
     return this->started() != nullptr && this->started()->records.size() > expected;
   }
@@ -119,7 +121,7 @@ class Replayed final : public ReplayedMachines<P> {
 
  private:
   const Scenario& scenario_;
-  MachineFactory<P> factory_{scenario_};
+  MachineFactory<P> factory_{scenario_, this->protocol_};
   typename P::Watch watch_ = factory_.make_watch();
 };
 

@@ -3,6 +3,9 @@
 //
 // The watch stands outside the machines, sees every step and judges what they do. It believes none.
 //
+// Each run has its own instance of P, so a function of P may be static or not. The exhaustive
+// search may call make(), role(), state_text() and spell_out() on several threads at once.
+//
 // hooks.hpp has the optional members.
 #pragma once
 
@@ -11,6 +14,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -56,28 +60,39 @@ class PlainWatch {
   std::vector<Violation> violations_;
 };
 
+// The instance for a part of the simulator that is constructed without one.
+template <class P>
+P& stateless_protocol() {
+  static_assert(std::is_empty_v<P>, "P has data members, so pass the run's instance of P");
+  static P stateless;
+  return stateless;
+}
+
 template <class P>
 concept HasMachine = Machine<typename P::Machine>;
 template <class P>
-concept HasConfig = requires(const Scenario& scenario) {
-  { P::config(scenario) } -> std::convertible_to<typename P::Config>;
+concept HasConfig = requires(P& protocol, const Scenario& scenario) {
+  { protocol.config(scenario) } -> std::convertible_to<typename P::Config>;
 };
 template <class P>
-concept MakesMachines = requires(const Scenario& scenario, const typename P::Config& config) {
-  { P::make(NodeId(), scenario, config, std::uint64_t()) } -> std::same_as<typename P::Machine>;
+concept MakesMachines = requires(P& protocol, const Scenario& scenario,
+                                 const typename P::Config& config) {
+  {
+    protocol.make(NodeId(), scenario, config, std::uint64_t())
+    } -> std::same_as<typename P::Machine>;
 };
 template <class P>
-concept HasDisks = requires(const Scenario& scenario) {
-  P::initial_records(scenario)[0][0];
+concept HasDisks = requires(P& protocol, const Scenario& scenario) {
+  protocol.initial_records(scenario)[0][0];
 };
 template <class P>
-concept ShowsMachines = requires(const typename P::Machine& machine) {
-  { P::role(machine) } -> std::same_as<RoleView>;
-  { P::state_text(machine) } -> std::convertible_to<std::string>;
+concept ShowsMachines = requires(P& protocol, const typename P::Machine& machine) {
+  { protocol.role(machine) } -> std::same_as<RoleView>;
+  { protocol.state_text(machine) } -> std::convertible_to<std::string>;
 };
 template <class P>
-concept KnowsVerbs = requires(std::string_view verb) {
-  { *P::tell(verb) } -> std::convertible_to<typename P::Machine::Alphabet::Request>;
+concept KnowsVerbs = requires(P& protocol, std::string_view verb) {
+  { *protocol.tell(verb) } -> std::convertible_to<typename P::Machine::Alphabet::Request>;
 };
 template <class P>
 concept SaysWhetherClients = requires {
@@ -85,14 +100,14 @@ concept SaysWhetherClients = requires {
   { P::has_clients } -> std::convertible_to<bool>;
 };
 template <class P>
-concept MakesClients = requires(const std::vector<NodeId>& servers, const Scenario& scenario,
-                                HistoryOperation& operation,
+concept MakesClients = requires(P& protocol, const std::vector<NodeId>& servers,
+                                const Scenario& scenario, HistoryOperation& operation,
                                 const typename P::Client::Alphabet::Reply& reply) {
   {
-    P::make_client(NodeId(), servers, scenario, std::uint64_t())
+    protocol.make_client(NodeId(), servers, scenario, std::uint64_t())
     } -> std::same_as<typename P::Client>;
-  P::operation(operation);
-  P::close(operation, reply);
+  protocol.operation(operation);
+  protocol.close(operation, reply);
 };
 
 template <class P>

@@ -29,12 +29,14 @@
 
 namespace lockstep::sim {
 
-// One run, with the driver that the options select.
+// One run, with its own instance of the protocol and the driver that the options select.
 template <class P>
 class World {
  public:
-  World(const Scenario& scenario, Fabric& fabric, const RunOptions& options)
-      : trace_(scenario, options), env_(scenario, fabric, trace_.options()) {}
+  World(const Scenario& scenario, Fabric& fabric, const RunOptions& options, P protocol = P())
+      : protocol_(std::move(protocol)),
+        trace_(scenario, options),
+        env_(scenario, fabric, trace_.options(), protocol_) {}
 
   Outcome run() {
     const RunOptions& options = env_.run.options;
@@ -80,6 +82,7 @@ class World {
     return env_.checks.finish(std::nullopt);
   }
 
+  P protocol_;
   TraceBuffer trace_;
   Environment<P> env_;
 };

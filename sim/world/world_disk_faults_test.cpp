@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "sim/world/notebook_for_tests.hpp"
+#include "sim/world/runs_for_tests.hpp"
 
 namespace lockstep::sim::notebook {
 namespace {
@@ -131,6 +132,21 @@ TEST_CASE("a node whose disk is full turns away what its protocol says needs roo
   CHECK(told.of("n1", "lead").size() == 1);
   CHECK(told.of("n1", "ping").size() == 1);
   CHECK(seen(told.outcome, "disk_full"));
+}
+
+TEST_CASE("health metrics and a full disk do not hide each other") {
+  Lines samples;
+  const RunOptions options{.listener = [&](TraceLine&& line) {
+    const auto* step = std::get_if<TracedStep>(&line);
+    if (step != nullptr && step->text.starts_with("sampled")) samples.push_back(step->text);
+  }};
+  outcome_of_story(R"("nodes": 4, "faults": [{"at": "1 s", "full_disk": "n1", "for": "1 s"},
+                      {"at": "1500 ms", "vitals": {"who": "n1", "cpu": "85 %"}}])",
+                   {{"protocol", "advanced_bully"}}, options);
+  CHECK(samples ==
+        Lines{"sampled vitals{cpu=0 memory=0 load=0 disk_latency=0 s disk_full=true}",
+              "sampled vitals{cpu=850 memory=250 load=0 disk_latency=0 s disk_full=true}",
+              "sampled vitals{cpu=850 memory=250 load=0 disk_latency=0 s disk_full=false}"});
 }
 
 TEST_CASE("heal ends what is yet to come of a disk fault, and no damage") {

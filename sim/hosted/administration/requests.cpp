@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "sim/hosted/checks/standard_checks.hpp"
-#include "sim/hosted/connections.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/suggest.hpp"
+#include "sim/world/connections.hpp"
 
 namespace lockstep::hosted {
 namespace {
@@ -103,7 +103,7 @@ void complete_administration(Description& description) {
   }
   std::erase_if(description.requests, [&](const PayloadType& request) {
     return is_declared(description, request.name) ||
-           (description.connections && is_connection_event({request.name}));
+           (description.connections && sim::is_connection_event({request.name}));
   });
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -74,13 +75,17 @@ struct Cluster {
   // node that still runs, if there is one: the event is Sampled, and there are no effects.
   NodeId crashed = {};
 
+  std::shared_ptr<author::NamedConflicts> conflicts = {};  // where conflict() leaves its notices
+
   // Returns `message` for a check to return, and has the report mark the steps that emitted the
   // given elements of `notices`.
   template <std::same_as<Observed<typename Alphabet::Notice>>... Notices>
   [[nodiscard]] std::string conflict(std::string message, const Notices&... conflicting) const {
     std::vector<sim::NamedNotice> named;
     (author::add_named_notice(notices, conflicting, named), ...);
-    return author::name_notices(std::move(message), std::move(named));
+    if (message.empty()) message = "the notices conflict";  // "" would mean that the check holds
+    if (conflicts) conflicts->emplace_back(message, std::move(named));
+    return message;
   }
 };
 
@@ -91,6 +96,11 @@ class TypedSession final : public CheckingSession {
  public:
   TypedSession(const Checks& checks, std::uint32_t nodes) : CheckingSession(checks) {
     cluster_.nodes = nodes;
+    cluster_.conflicts = conflicts();
+  }
+  TypedSession(const TypedSession& original)
+      : CheckingSession(original), cluster_(original.cluster_) {
+    cluster_.conflicts = conflicts();
   }
 
   std::unique_ptr<hosted::Machine> make(const hosted::MachineOptions& options) override {

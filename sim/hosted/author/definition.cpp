@@ -27,12 +27,9 @@
 namespace lockstep::author {
 namespace {
 
-// What the running check has passed to Cluster::conflict. A check returns only a text.
-thread_local std::vector<std::pair<std::string, std::vector<sim::NamedNotice>>> named_conflicts;
-
 // A check may return one of several conflicts, and may add to the message.
-sim::Violation failed_check(const std::string& rule, const std::string& problem, NodeId node,
-                            Instant now) {
+sim::Violation failed_check(const NamedConflicts& named_conflicts, const std::string& rule,
+                            const std::string& problem, NodeId node, Instant now) {
   auto found = std::ranges::find_if(named_conflicts,
                                     [&](const auto& named) { return named.first == problem; });
   if (found == named_conflicts.end() && named_conflicts.size() == 1 &&
@@ -42,7 +39,8 @@ sim::Violation failed_check(const std::string& rule, const std::string& problem,
           found == named_conflicts.end() ? std::vector<sim::NamedNotice>() : found->second};
 }
 
-auto evaluate(const auto& check, const void* cluster, auto... more) {
+auto evaluate(NamedConflicts& named_conflicts, const auto& check, const void* cluster,
+              auto... more) {
   named_conflicts.clear();
   try {
     return check.second(cluster, more...);
@@ -54,7 +52,8 @@ auto evaluate(const auto& check, const void* cluster, auto... more) {
 using Invariant = Checks::Named<std::string>::value_type;
 
 // An invariant such as `running.at(node)->is_valid()` says nothing about an empty cluster.
-std::string evaluate_without_nodes(const Invariant& invariant, const void* cluster) {
+std::string evaluate_without_nodes(NamedConflicts& named_conflicts, const Invariant& invariant,
+                                   const void* cluster) {
   named_conflicts.clear();
   try {
     return invariant.second(cluster);
@@ -151,12 +150,6 @@ hosted::Description complete_description(const Declaration& declaration) {
 
 }  // namespace
 
-std::string name_notices(std::string message, std::vector<sim::NamedNotice> notices) {
-  if (message.empty()) message = "the notices conflict";  // "" would mean that the check holds
-  named_conflicts.emplace_back(message, std::move(notices));
-  return message;
-}
-
 CheckingSession::CheckingSession(const Checks& checks)
     : checks_(checks), need_a_node_(std::make_shared<decltype(need_a_node_)::element_type>()) {}
 CheckingSession::CheckingSession(const CheckingSession& original)
@@ -194,15 +187,16 @@ std::string CheckingSession::history() const {
 
 void CheckingSession::check_step(const void* cluster, Instant now, NodeId node) {
   const auto fails = [&](const auto& check) {
-    const std::string problem = evaluate(check, cluster);
-    if (!problem.empty()) violations.push_back(failed_check(check.first, problem, node, now));
+    const std::string problem = evaluate(*conflicts_, check, cluster);
+    if (!problem.empty())
+      violations.push_back(failed_check(*conflicts_, check.first, problem, node, now));
     return !problem.empty();
   };
   std::erase_if(checks_.always, fails);
   std::erase_if(checks_.monitors, fails);
-  for (const auto& metric : checks_.running_metrics) evaluate(metric, cluster, false);
+  for (const auto& metric : checks_.running_metrics) evaluate(*conflicts_, metric, cluster, false);
   std::erase_if(checks_.sometimes, [&](const auto& check) {
-    const bool seen = evaluate(check, cluster);
+    const bool seen = evaluate(*conflicts_, check, cluster);
     if (seen) covered.push_back(check.first);
     return seen;
   });
@@ -214,30 +208,31 @@ void CheckingSession::check_crash(const void* cluster, Instant now, NodeId node,
   // Each invariant is copied, so that one with a memory does not count the crash as a step.
   std::erase_if(checks_.always, [&](Invariant copy) {
     if (all_down && std::count(skipped->begin(), skipped->end(), copy.first) > 0) return false;
-    const std::string problem =
-        all_down ? evaluate_without_nodes(copy, cluster) : evaluate(copy, cluster);
-    if (!problem.empty()) violations.push_back(failed_check(copy.first, problem, node, now));
+    const std::string problem = all_down ? evaluate_without_nodes(*conflicts_, copy, cluster)
+                                         : evaluate(*conflicts_, copy, cluster);
+    if (!problem.empty())
+      violations.push_back(failed_check(*conflicts_, copy.first, problem, node, now));
     return !problem.empty();
   });
 }
 
 std::optional<sim::Violation> CheckingSession::check_liveness(const void* cluster, Instant now) {
   for (const auto& check : checks_.eventually) {
-    if (const std::string problem = evaluate(check, cluster); !problem.empty())
-      return failed_check(check.first, problem, nobody, now);
+    if (const std::string problem = evaluate(*conflicts_, check, cluster); !problem.empty())
+      return failed_check(*conflicts_, check.first, problem, nobody, now);
   }
   return std::nullopt;
 }
 
 void CheckingSession::check_end(const void* cluster, Instant now) {
   for (const auto& check : checks_.at_end) {
-    if (const std::string problem = evaluate(check, cluster); !problem.empty())
-      violations.push_back(failed_check(check.first, problem, nobody, now));
+    if (const std::string problem = evaluate(*conflicts_, check, cluster); !problem.empty())
+      violations.push_back(failed_check(*conflicts_, check.first, problem, nobody, now));
   }
   for (const auto& metric : checks_.metrics)
-    metrics.emplace_back(metric.first, evaluate(metric, cluster));
+    metrics.emplace_back(metric.first, evaluate(*conflicts_, metric, cluster));
   for (const auto& metric : checks_.running_metrics)
-    metrics.emplace_back(metric.first, evaluate(metric, cluster, true));
+    metrics.emplace_back(metric.first, evaluate(*conflicts_, metric, cluster, true));
 }
 
 Declaration::Declaration(std::string name) { description.name = std::move(name); }

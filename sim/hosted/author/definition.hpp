@@ -31,8 +31,8 @@ struct Checks {
   }
 };
 
-// For Cluster::conflict. Keeps the notices for the check that is running, and returns its message.
-[[nodiscard]] std::string name_notices(std::string message, std::vector<sim::NamedNotice> notices);
+// What the running check has passed to Cluster::conflict. A check returns only a text.
+using NamedConflicts = std::vector<std::pair<std::string, std::vector<sim::NamedNotice>>>;
 
 // Runs the checks of one run.
 class CheckingSession : public hosted::Session {
@@ -53,11 +53,13 @@ class CheckingSession : public hosted::Session {
   void check_end(const void* cluster, Instant now);
   [[nodiscard]] bool has_checks() const { return !checks_.empty(); }
   [[nodiscard]] bool keeps_history() const { return checks_.keeps_history; }
+  [[nodiscard]] const std::shared_ptr<NamedConflicts>& conflicts() const { return conflicts_; }
 
  private:
   Checks checks_;  // a copy, so that each run has its own captured variables
   // The `always` checks that cannot run on an empty cluster, once known. Forks share the list.
   std::shared_ptr<std::optional<std::vector<std::string>>> need_a_node_;
+  std::shared_ptr<NamedConflicts> conflicts_ = std::make_shared<NamedConflicts>();  // not forked
 };
 
 // All that a Protocol<M> knows.

@@ -5,13 +5,14 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <tuple>
 
 #include "core/base/overloaded.hpp"
 #include "core/text/json_escaper.hpp"
 #include "sim/hosted/choices.hpp"
-#include "sim/hosted/connections.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/suggest.hpp"
+#include "sim/world/connections.hpp"
 
 namespace lockstep::child {
 
@@ -61,7 +62,7 @@ std::string event_members(const hosted::Event& event) {
 
 std::string event_members(const hosted::Event& event, const hosted::Description& description) {
   const auto* asked = description.connections ? std::get_if<Requested<Payload>>(&event) : nullptr;
-  if (asked == nullptr || !hosted::is_connection_event(asked->request)) return event_members(event);
+  if (asked == nullptr || !sim::is_connection_event(asked->request)) return event_members(event);
   const auto& [type, body] = asked->request;
   return R"("event":)" + json_string(type) + "," + body.substr(1, body.size() - 2);
 }
@@ -72,11 +73,12 @@ std::string short_step(std::uint64_t machine, Instant now, bool with_liveness,
   const auto* received = std::get_if<Received<Payload>>(&event);
   const auto* fired = std::get_if<TimerFired<Timer>>(&event);
   const auto* persisted = std::get_if<Persisted>(&event);
-  if (!received && !fired && !persisted) return {};
-  const std::string_view name = received ? received->message.type
-                                : fired  ? fired->timer.label
-                                         : std::string_view();
-  const std::string_view body = received ? received->message.body : std::string_view();
+  const auto* asked = std::get_if<Requested<Payload>>(&event);
+  if (!received && !fired && !persisted && !asked) return {};
+  const Payload* payload = received ? &received->message : asked ? &asked->request : nullptr;
+  std::string_view name, body;
+  if (fired) name = fired->timer.label;
+  if (payload) std::tie(name, body) = std::tie(payload->type, payload->body);
   constexpr std::size_t numbers_and_punctuation = 96;
   std::string line(numbers_and_punctuation + escaper.escaped_size(name) + body.size(), '\0');
   char* end =
@@ -88,7 +90,9 @@ std::string short_step(std::uint64_t machine, Instant now, bool with_liveness,
     for (const char c : name) end = escaper.write(c, end);
     *end++ = '"';
   }
-  if (received) end = fmt::format_to(end, FMT_COMPILE(",{},{}"), received->from.value(), body);
+  if (received) end = fmt::format_to(end, FMT_COMPILE(",{},"), received->from.value());
+  if (asked) end = fmt::format_to(end, FMT_COMPILE(",\"{}\","), asked->id.value());
+  end = std::copy(body.begin(), body.end(), end);
   *end++ = ']';
   line.resize(static_cast<std::size_t>(end - line.data()));
   return line;

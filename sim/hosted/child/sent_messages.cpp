@@ -1,6 +1,7 @@
 #include "sim/hosted/child/sent_messages.hpp"
 
 #include <algorithm>
+#include <any>
 #include <variant>
 
 #include "core/base/digest.hpp"
@@ -46,14 +47,10 @@ void collect_forms(const hosted::JsonTree& value, const std::string& path,
 
 }  // namespace
 
-std::shared_ptr<SentMessages> SentMessages::of(const sim::Scenario* scenario) {
-  if (scenario == nullptr || !forges_or_damages(*scenario)) return nullptr;
-  static thread_local std::weak_ptr<SentMessages> latest;
-  std::shared_ptr<SentMessages> shared = latest.lock();
-  if (shared && shared->scenario_ == scenario) return shared;
-  latest = shared = std::make_shared<SentMessages>();
-  shared->scenario_ = scenario;
-  return shared;
+std::shared_ptr<SentMessages> SentMessages::of(const hosted::SessionOptions& options) {
+  if (options.scenario == nullptr || !forges_or_damages(*options.scenario)) return nullptr;
+  if (!options.shared->has_value()) *options.shared = std::make_shared<SentMessages>();
+  return std::any_cast<std::shared_ptr<SentMessages>>(*options.shared);
 }
 
 void SentMessages::add(NodeId sender, const hosted::Payload& message) {

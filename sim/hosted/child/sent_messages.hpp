@@ -14,9 +14,9 @@ namespace lockstep::child {
 
 class SentMessages {
  public:
-  // Null if nothing in the scenario forges or damages messages. The sessions of a run's nodes and
-  // of its clients get the same object.
-  [[nodiscard]] static std::shared_ptr<SentMessages> of(const sim::Scenario* scenario);
+  // Null if nothing in the scenario forges or damages messages. All sessions of a run get the same
+  // object.
+  [[nodiscard]] static std::shared_ptr<SentMessages> of(const hosted::SessionOptions& options);
 
   void add(NodeId sender, const hosted::Payload& message);
   [[nodiscard]] bool contains(NodeId sender, const hosted::Payload& message) const;
@@ -27,7 +27,6 @@ class SentMessages {
   [[nodiscard]] bool knows_form(const hosted::Payload& message) const;
 
  private:
-  const sim::Scenario* scenario_ = nullptr;
   std::unordered_set<std::uint64_t> digests_;
   std::set<std::string> forms_;
 };

@@ -9,7 +9,6 @@
 
 #include "core/wire/codec.hpp"
 #include "sim/base/debugger.hpp"
-#include "sim/hosted/choices.hpp"
 #include "sim/hosted/isolation/comparison.hpp"
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/formats.hpp"
@@ -75,7 +74,7 @@ void SharedStateCheck::begin(const Definition& definition, SessionOptions& optio
                    std::ranges::count(definition.description().liveness, shared_state_rule) > 0;
   separable_ = dynamic_cast<const Separable*>(&definition);
   // Real nodes are separate, and a search has an inspection of its own.
-  const bool is_directed = run.director != nullptr || ChoiceScope::is_active();
+  const bool is_directed = options.is_directed;
   const bool is_schedule = scenario.exploration && scenario.exploration->schedule;
   if (separable_ == nullptr || !run.tests_shared_state || run.real != nullptr ||
       (is_directed && !is_schedule) ||

@@ -1,5 +1,5 @@
 // Connects the clients of a service to the simulator. `Run` is the state that the parts of one run
-// share (sim/hosted/simulation.cpp).
+// share (sim/hosted/run.hpp).
 #pragma once
 
 #include <cstdint>
@@ -65,29 +65,29 @@ struct WithServiceClients {
   static constexpr bool has_clients = true;
   static constexpr bool has_registers = false;  // the ServiceChecker checks the history
 
-  static Client make_client(NodeId self, const std::vector<NodeId>&, const sim::Scenario&,
-                            std::uint64_t seed) {
-    return {Run::current(), self, seed};
+  [[nodiscard]] Client make_client(NodeId self, const std::vector<NodeId>&, const sim::Scenario&,
+                                   std::uint64_t seed) const {
+    return {run, self, seed};
   }
-  static Payload operation(sim::HistoryOperation& operation) {
-    const auto run = Run::current();
+  Payload operation(sim::HistoryOperation& operation) const {
     generate_arguments(*run->service, *run->options.scenario, operation);
     return request_for(*run->service, operation);
   }
-  static void close(sim::HistoryOperation& operation, const ClientAlphabet::Reply& reply) {
+  void close(sim::HistoryOperation& operation, const ClientAlphabet::Reply& reply) const {
     if (const auto* result = std::get_if<Payload>(&reply))
-      return record_result(*Run::current()->service, *result, operation);
+      return record_result(*run->service, *result, operation);
     const auto* failed = std::get_if<kv::Failed>(&reply);
     if (failed != nullptr) operation.outcome = sim::HistoryOperation::Outcome::failed;
     operation.reason = name_of(failed ? failed->reason : std::get<kv::Unknown>(reply).reason);
   }
-  static bool tolerates_duplicate_requests() { return Run::current()->service->deduplicates; }
+  [[nodiscard]] bool tolerates_duplicate_requests() const { return run->service->deduplicates; }
 
-  static std::optional<Payload> proposal(std::uint32_t number) {
-    const auto run = Run::current();
+  [[nodiscard]] std::optional<Payload> proposal(std::uint32_t number) const {
     if (!run->service || run->service->open_clients) return std::nullopt;
     return proposed_operation(*run->service, *run->options.scenario, number);
   }
+
+  std::shared_ptr<Run> run;
 };
 
 }  // namespace lockstep::hosted

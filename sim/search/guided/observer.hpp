@@ -26,10 +26,12 @@ struct Observation {
   Traits traits;
 };
 
-class Observer final : private hosted::StepObserver {
+class Observer final : public hosted::StepObserver {
  public:
   explicit Observer(const Scenario& scenario);
 
+  void stepped(Instant now, NodeId node, const hosted::Machine& machine, const hosted::Event& event,
+               const hosted::Effects& effects) override;
   [[nodiscard]] const Observation& observation() const { return observation_; }
 
  private:
@@ -38,9 +40,6 @@ class Observer final : private hosted::StepObserver {
     bool before_restart = false;
   };
   using Outputs = std::map<std::string, Output>;  // the latest of each type
-
-  void stepped(Instant now, NodeId node, const hosted::Machine& machine, const hosted::Event& event,
-               const hosted::Effects& effects) override;
 
   void note_output(Moment moment, const std::string& kind, const hosted::Payload& payload);
   // Returns the message's declared phase, if it has one.

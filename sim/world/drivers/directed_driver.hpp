@@ -73,7 +73,7 @@ class DirectedDriver final : public DirectedWorld {
   [[gnu::cold]] std::unique_ptr<Checker> checker() override {
     using Watch = typename P::Watch;
     if constexpr (provides::checker<P>) {
-      return P::checker(env_.step.watch);
+      return env_.step.protocol.checker(env_.step.watch);
     } else if constexpr (provides::checked_rules<P>) {
       return std::unique_ptr<Checker>(new CheckerOf<P, Watch>(env_.step.watch));
     } else {
@@ -89,8 +89,8 @@ class DirectedDriver final : public DirectedWorld {
 
   [[gnu::cold]] std::string request(std::uint32_t number, std::string_view verb) const override {
     const auto asked = [&]() -> std::optional<typename Alphabet::Request> {
-      if (!verb.empty()) return P::tell(std::string(verb));
-      if constexpr (provides::proposal<P>) return P::proposal(number);
+      if (!verb.empty()) return env_.step.protocol.tell(std::string(verb));
+      if constexpr (provides::proposal<P>) return env_.step.protocol.proposal(number);
       return std::nullopt;
     };
     std::string bytes;
@@ -115,11 +115,16 @@ class DirectedDriver final : public DirectedWorld {
     env_.step.watch.finished(env_.run.now, cluster);
   }
 
+  [[gnu::cold]] std::vector<std::string> warnings() const override {
+    if constexpr (provides::protocol_warnings<P>) return env_.step.protocol.protocol_warnings();
+    return {};
+  }
+
  private:
   std::unique_ptr<FrozenMachine> freeze(const typename P::Machine& machine, std::uint32_t n,
                                         std::uint32_t wiped) const {
     return std::unique_ptr<FrozenMachine>(
-        new FrozenMachineOf<P>(machine, simulation_.disk_contents(), n, wiped));
+        new FrozenMachineOf<P>(machine, simulation_.disk_contents(), n, wiped, env_.step.protocol));
   }
 
   Environment<P>& env_;

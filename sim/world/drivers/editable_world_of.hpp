@@ -55,7 +55,8 @@ class EditableWorldOf final : public EditableWorld {
   }
 
   [[nodiscard]] bool tolerates_duplicate_requests() const override {
-    if constexpr (provides::client_connections<P>) return P::tolerates_duplicate_requests();
+    if constexpr (provides::client_connections<P>)
+      return env_.step.protocol.tolerates_duplicate_requests();
     return true;
   }
 

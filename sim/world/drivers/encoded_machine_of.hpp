@@ -32,12 +32,12 @@ inline constexpr bool runs_on_real_nodes = has_defaults<typename P::Machine::Alp
 template <class P>
 class EncodedMachineOf final : public EncodedMachine {
  public:
-  [[gnu::cold]] explicit EncodedMachineOf(const Scenario& scenario)
-      : scenario_(scenario), config_(P::config(scenario)) {}
+  [[gnu::cold]] explicit EncodedMachineOf(const Scenario& scenario, P protocol = P())
+      : protocol_(std::move(protocol)), scenario_(scenario), config_(protocol_.config(scenario)) {}
 
   [[gnu::cold]] std::vector<std::string> initial_records(NodeId node) const override {
     std::vector<std::string> encoded;
-    const auto disks = P::initial_records(scenario_);
+    const auto disks = protocol_.initial_records(scenario_);
     if (disks.empty()) return encoded;
     for (const auto& record : disks[node.value() - 1]) wire::encode(record, encoded.emplace_back());
     return encoded;
@@ -45,7 +45,7 @@ class EncodedMachineOf final : public EncodedMachine {
 
   [[gnu::cold]] std::optional<std::string> request(RequestId id,
                                                    std::string_view verb) const override {
-    std::optional<typename A::Request> asked = P::tell(std::string(verb));
+    std::optional<typename A::Request> asked = protocol_.tell(std::string(verb));
     if (!asked) return std::nullopt;
     std::string bytes;
     wire::encode(Event<A>(Requested<typename A::Request>{id, *std::move(asked)}), bytes);
@@ -54,9 +54,9 @@ class EncodedMachineOf final : public EncodedMachine {
 
   [[gnu::cold]] void make(NodeId node, std::uint64_t seed, std::uint32_t wiped) override {
     if constexpr (provides::wiped<P>) {
-      machine_.emplace(P::make(node, scenario_, config_, seed, wiped));
+      machine_.emplace(protocol_.make(node, scenario_, config_, seed, wiped));
     } else {
-      machine_.emplace(P::make(node, scenario_, config_, seed));
+      machine_.emplace(protocol_.make(node, scenario_, config_, seed));
     }
   }
 
@@ -99,7 +99,7 @@ class EncodedMachineOf final : public EncodedMachine {
   }
 
   [[gnu::cold]] EncodedRole role() const override {
-    const auto view = P::role(*machine_);
+    const auto view = protocol_.role(*machine_);
     return {view.role, view.term, view.commit};
   }
 
@@ -146,6 +146,7 @@ class EncodedMachineOf final : public EncodedMachine {
     OutputWriter(OutputWriter::Form::json, added.json).put_named(value);
   }
 
+  mutable P protocol_;
   const Scenario& scenario_;
   const typename P::Config config_;
   std::optional<typename P::Machine> machine_;

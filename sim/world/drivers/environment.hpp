@@ -6,6 +6,7 @@
 #include <concepts>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,6 +15,7 @@
 #include <vector>
 
 #include "core/base/visit.hpp"
+#include "sim/world/connections.hpp"
 #include "sim/world/console.hpp"
 #include "sim/world/drivers/event_queue.hpp"
 #include "sim/world/drivers/message_router.hpp"
@@ -55,9 +57,11 @@ class Environment final : public FaultableSimulation, public Console<typename P:
   using NodeStart = typename Queue::NodeStart;
 
  public:
-  [[gnu::cold]] Environment(const Scenario& scenario, Fabric& fabric, const RunOptions& options)
+  [[gnu::cold]] Environment(const Scenario& scenario, Fabric& fabric, const RunOptions& options,
+                            P& protocol = stateless_protocol<P>())
       : run(scenario, fabric, options, P::has_clients, *this,
             [this](std::uint32_t n, const std::string& name) { return step.field(n, name); }),
+        step(run, protocol),
         operator_(static_cast<Console<Machine>&>(*this), scenario, step.factory.config()) {}
 
   // Call this before begin(). Another driver may take over later.
@@ -66,7 +70,7 @@ class Environment final : public FaultableSimulation, public Console<typename P:
 
   // Schedules the first events.
   [[gnu::cold]] void begin() {
-    auto found_on_disk = P::initial_records(run.scenario);
+    auto found_on_disk = step.protocol.initial_records(run.scenario);
     for (std::uint32_t n = 0; n < run.endpoints.nodes; ++n) {
       if (!found_on_disk.empty()) step.nodes[n].disk.preload(std::move(found_on_disk[n]));
       const auto& down = run.scenario.down;
@@ -75,10 +79,11 @@ class Environment final : public FaultableSimulation, public Console<typename P:
     }
     if constexpr (provides::byzantine<P>) start_engine();
     run.faults.begin();
+    if constexpr (can_use_connections<P>) run.connections = make_connections(run.scenario, *this);
     operator_.begin();
     if constexpr (P::has_clients) clients_.start();
     if constexpr (provides::orders<P>) {
-      for (const auto& order : P::orders(step.factory.config())) {
+      for (const auto& order : step.protocol.orders(step.factory.config())) {
         const std::uint32_t n = run.endpoints.index(order.node);
         events.add(order.at, ForNode{n, n, 0,
                                      NodeEvent(Requested<typename Alphabet::Request>{
@@ -121,6 +126,7 @@ class Environment final : public FaultableSimulation, public Console<typename P:
   // The part of a crash that all drivers share. Returns whether the simulated disk lost records.
   [[gnu::cold]] bool take_down(std::uint32_t n, bool torn) {
     Node& node = step.nodes[n];
+    if (run.connections) run.connections->crashed(n);
     step.watch.crashed(run.now, run.id(n), *node.machine);
     const bool lost = node.crash(torn, run.disk_fault_random);
     if (processors) processors->crash(n);
@@ -161,7 +167,7 @@ class Environment final : public FaultableSimulation, public Console<typename P:
   }
 
   RunState run;
-  CheckedStep<P> step{run};
+  CheckedStep<P> step;
   ClusterChecks<P> checks{run, step};
   Queue events{run.agenda};
   MessageRouter<P> router{run, events, step};
@@ -215,24 +221,34 @@ class Environment final : public FaultableSimulation, public Console<typename P:
       return false;
     }
     if (events.waits_for(node.pause)) return false;
-    if constexpr (requires { step.watch.admits(item.from, to, item.message, item.event); }) {
-      if (!step.watch.admits(item.from, to, item.message, item.event)) {  // its connection is gone
-        if (item.message != 0) run.lose(to, item.message, &LostMessages::cut);
-        return false;
-      }
+    if (!is_admitted(item, to)) {
+      if (item.message != 0) run.lose(to, item.message, &LostMessages::cut);
+      return false;
     }
     if constexpr (provides::needs_room<P>)
       return !node.disk.faults.full || !rejects_for_full_disk(item);
     return true;
   }
 
+  [[gnu::always_inline]] bool is_admitted([[maybe_unused]] const ForNode& item,
+                                          [[maybe_unused]] std::uint32_t to) {
+    if constexpr (can_use_connections<P>) {
+      const auto* asked = std::get_if<Requested<hosted::Payload>>(&item.event);
+      if (run.connections && !run.connections->admits(item.from, to, item.message, asked))
+        return false;
+    }
+    if constexpr (provides::admits<P>)
+      return step.watch.admits(item.from, to, item.message, item.event);
+    return true;
+  }
+
   [[gnu::noinline]] bool rejects_for_full_disk(const ForNode& item) {
     using Request = typename Alphabet::Request;
     if (const auto* got = std::get_if<Received<typename Alphabet::Message>>(&item.event)) {
-      if (!P::needs_room(got->message)) return false;
+      if (!step.protocol.needs_room(got->message)) return false;
       run.lose(item.node, item.message, &LostMessages::disk_full);
     } else if (const auto* asked = std::get_if<Requested<Request>>(&item.event)) {
-      auto reply = P::busy(asked->request);
+      auto reply = step.protocol.busy(asked->request);
       if (!reply) return false;
       if (item.message != 0) ++run.channels.counts.refused;
       if (run.options.listener) step.begin_trace(item.node, item.event, item.message, {});
@@ -247,12 +263,14 @@ class Environment final : public FaultableSimulation, public Console<typename P:
     return true;
   }
 
-  [[gnu::cold]] void report_disk_space(std::uint32_t n) {
-    if constexpr (provides::hears_full_disk<P>) {
-      Vitals vitals;
-      vitals.disk_full = step.nodes[n].disk.faults.full;
-      events.add(run.now, ForNode{n, n, 0, NodeEvent(Sampled{vitals})});
-    }
+  // A sample replaces the node's previous one, so it has all metrics, whichever has changed.
+  [[gnu::cold]] void sample(std::uint32_t n) {
+    Vitals vitals = measured_[n];
+    vitals.disk_full = provides::hears_full_disk<P> && step.nodes[n].disk.faults.full;
+    events.add(run.now, ForNode{n, n, 0, NodeEvent(Sampled{vitals})});
+  }
+  void report_disk_space(std::uint32_t n) {
+    if (provides::hears_full_disk<P>) sample(n);
   }
 
   // The operations of faults.
@@ -264,13 +282,15 @@ class Environment final : public FaultableSimulation, public Console<typename P:
     if constexpr (provides::flaw_in<P>) {
       // A flaw on an undamaged disk is a bug, which the state machine must report.
       if (found.flaw.empty() && (run.faults.is(n, condition::altered_disk) || found.torn_tail))
-        found.flaw = P::flaw_in(found.records);
+        found.flaw = step.protocol.flaw_in(found.records);
     }
     if (!found.flaw.empty()) return run.refuse_start(step.nodes.endpoint_of(n), found.flaw);
     if (found.torn_tail) run.witnesses.insert("torn_tail");
     ++node.incarnation;
     node.clock.restart();
+    measured_.erase(n);
     run.faults.started(n);
+    if (run.connections && !step.nodes.is_copy(n)) run.connections->started(n);
     const std::uint64_t seed = run.seed_for(Purpose::machine, n + 1, node.incarnation.value());
     if (driver_->start(n, seed, std::move(found.records)) && step.nodes[n].disk.faults.full)
       report_disk_space(n);
@@ -334,7 +354,7 @@ class Environment final : public FaultableSimulation, public Console<typename P:
       const Node& node = step.nodes[n];
       views.push_back({});
       if (!node.machine) continue;
-      const RoleView role = P::role(*node.machine);
+      const RoleView role = step.protocol.role(*node.machine);
       views.back() = {true, role.role, role.term, node.disk.busy()};
     }
     return views;
@@ -347,21 +367,21 @@ class Environment final : public FaultableSimulation, public Console<typename P:
     run.quiet_checks = {};
     run.changed = true;
     if constexpr (provides::disturbed<P>) step.watch.disturbed();
+    if (run.connections) run.connections->links_change();
   }
 
   [[gnu::cold]] void order(std::uint32_t n, const std::string& verb) override {
     if (operator_.takes(step.nodes.endpoint_of(n), verb)) return;
-    std::optional<typename Alphabet::Request> asked = P::tell(verb);
+    std::optional<typename Alphabet::Request> asked = step.protocol.tell(verb);
     check(asked.has_value(), "the protocol knows its verbs");
     request(n, *std::move(asked));
     if (run.engine && !step.nodes.is_copy(n)) run.engine->requested(run.id(n), verb);
   }
 
   [[gnu::cold]] void measure(std::uint32_t n, const Measure& found) override {
-    Vitals vitals;
-    vitals.cpu_permille = permille(found.cpu);
-    vitals.memory_permille = permille(found.memory);
-    events.add(run.now, ForNode{n, n, 0, NodeEvent(Sampled{vitals})});
+    measured_[n].cpu_permille = permille(found.cpu);
+    measured_[n].memory_permille = permille(found.memory);
+    sample(n);
   }
 
   [[gnu::cold]] void stall_disk(std::uint32_t n, bool stalls) override {
@@ -468,6 +488,7 @@ class Environment final : public FaultableSimulation, public Console<typename P:
   RunawayCheck runaway_{run.scenario, run.agenda};
   SimulatedClients<P> clients_{run, events, step, router, runaway_};
   Random ties_random_{run.seed_for(Purpose::ties)};
+  std::map<std::uint32_t, Vitals> measured_;  // by node, since its latest start
   NodeDriver<Records>* driver_ = nullptr;
   FaultListener no_listener_;
   FaultListener* listener_ = &no_listener_;

@@ -24,15 +24,21 @@ struct FrozenMachineOf final : FrozenMachine {
   using Contents = typename DiskContentsOf<P>::type;
 
   [[gnu::cold, gnu::noinline]] FrozenMachineOf(const Machine& original, const Contents& on_disk,
-                                               std::uint32_t index, std::uint32_t times_wiped)
-      : machine(original), contents(on_disk), node(index), wiped(times_wiped) {}
+                                               std::uint32_t index, std::uint32_t times_wiped,
+                                               P& run_protocol = stateless_protocol<P>())
+      : machine(original),
+        contents(on_disk),
+        node(index),
+        wiped(times_wiped),
+        protocol(&run_protocol) {}
   static const FrozenMachineOf& of(const FrozenMachine& erased) {
     return static_cast<const FrozenMachineOf&>(erased);
   }
 
   [[gnu::cold]] std::unique_ptr<FrozenMachine> after(
       Instant now, std::string_view bytes, std::vector<EncodedEffect>& out) const override {
-    std::unique_ptr<FrozenMachine> next(new FrozenMachineOf(machine, contents, node, wiped));
+    std::unique_ptr<FrozenMachine> next(
+        new FrozenMachineOf(machine, contents, node, wiped, *protocol));
     next->advance(now, bytes, out);
     return next;
   }
@@ -48,15 +54,15 @@ struct FrozenMachineOf final : FrozenMachine {
     for (auto& effect : effects) {
       EncodedMachineOf<P>::encode(effect, contents, node, out);
       // The usual text of a reply or notice abbreviates long values.
-      if constexpr (provides::spell_out<P>) P::spell_out(effect, out.back());
+      if constexpr (provides::spell_out<P>) protocol->spell_out(effect, out.back());
     }
   }
   [[gnu::cold]] bool equals(const FrozenMachine& other) const override {
     return machine == of(other).machine;
   }
   [[gnu::cold]] void describe(TracedStep& step) const override {
-    set_role(step, P::role(machine));
-    step.state = P::state_text(machine);
+    set_role(step, protocol->role(machine));
+    step.state = protocol->state_text(machine);
   }
   void add_notices([[maybe_unused]] const byzantine::Engine& engine,
                    [[maybe_unused]] std::vector<hosted::Payload>& notices) const override {
@@ -75,6 +81,7 @@ struct FrozenMachineOf final : FrozenMachine {
   Instant clock;
   Event<typename Machine::Alphabet> event;
   Effects<typename Machine::Alphabet> effects;
+  P* protocol;
 };
 
 // `Held` is P::Watch or a reference to it. Only a watch with history() is ever copied.
@@ -117,6 +124,10 @@ class CheckerOf final : public Checker {
 
   std::vector<Violation>& violations() override { return watch_.violations(); }
   void add_witnesses(std::set<std::string>& seen) const override { watch_.add_witnesses(seen); }
+  RemoteChecks* remote_checks() override {
+    if constexpr (requires { watch_.remote_checks(); }) return watch_.remote_checks();
+    return nullptr;
+  }
 
  private:
   Held watch_;

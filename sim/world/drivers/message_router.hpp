@@ -5,6 +5,7 @@
 #include <concepts>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -27,7 +28,10 @@ class MessageRouter {
 
  public:
   MessageRouter(RunState& run, EventQueue<P>& events, CheckedStep<P>& step)
-      : run_(run), events_(events), step_(step), transmitter_(run, events, step.watch) {}
+      : run_(run),
+        events_(events),
+        step_(step),
+        transmitter_(run, events, step.watch, step.protocol) {}
 
   [[gnu::always_inline]] void send_message(std::uint32_t n, std::uint32_t to,
                                            typename Alphabet::Message&& message) {
@@ -41,7 +45,7 @@ class MessageRouter {
     };
     if constexpr (provides::byzantine<P>) {
       if (intercepts()) {
-        byzantine::Position position = P::Byzantine::position(message);
+        byzantine::Position position = position_of(message);
         return intercept({step_.instance(n), run_.id(to), {}, std::move(position)},
                          std::move(message), post);
       }
@@ -138,7 +142,7 @@ class MessageRouter {
                                          typename Alphabet::Message&& message) {
     const std::string original = run_.options.listener ? to_text(message) : "";
     step_.nodes[n].adversary->turn(run_.id(to), std::move(message), treason_random_, outgoing_,
-                                   run_.treasons);
+                                   run_.treasons, conversion());
     for (auto& [as, outgoing] : outgoing_) {
       const std::size_t first = run_.traced.sent.size();
       const std::string altered = run_.options.listener ? to_text(outgoing) : "";
@@ -158,7 +162,7 @@ class MessageRouter {
         } else if constexpr (std::constructible_from<ClientMessage, typename Alphabet::Reply>) {
           return ClientMessage(std::move(reply));
         } else {
-          return P::for_client(std::move(reply));
+          return step_.protocol.for_client(std::move(reply));
         }
       };
       const NodeId sender = run_.id(from);
@@ -168,6 +172,24 @@ class MessageRouter {
         return std::get_if<Received<ClientMessage>>(&item.event)->message;
       };
       transmitter_.transmit(from, run_.endpoints.nodes + client, for_client(), make);
+    }
+  }
+
+  auto conversion() {
+    if constexpr (provides::turn_into<P>) {
+      return [this](typename Alphabet::Message& message, std::string_view name) {
+        return step_.protocol.turn_into(message, name);
+      };
+    } else {
+      return DescribedConversion();
+    }
+  }
+
+  byzantine::Position position_of(typename Alphabet::Message& message) {
+    if constexpr (requires { P::Byzantine::position(step_.protocol, message); }) {
+      return P::Byzantine::position(step_.protocol, message);
+    } else {
+      return P::Byzantine::position(message);
     }
   }
 

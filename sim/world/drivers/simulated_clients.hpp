@@ -43,8 +43,8 @@ class SimulatedClients {
     for (std::uint32_t n = 0; n < run_.endpoints.nodes; ++n) servers.push_back(run_.id(n));
     for (std::uint32_t c = 0; c < run_.endpoints.clients; ++c) {
       const std::uint64_t seed = run_.seed_for(Purpose::client, c + 1);
-      clients_[c].machine.emplace(
-          P::make_client(run_.id(run_.endpoints.nodes + c), servers, run_.scenario, seed));
+      clients_[c].machine.emplace(step_.protocol.make_client(run_.id(run_.endpoints.nodes + c),
+                                                             servers, run_.scenario, seed));
       events_.add(run_.now,
                   ForClient{c, 0, ClientEvent(Started<typename ClientAlphabet::Record>{})});
     }
@@ -136,7 +136,8 @@ class SimulatedClients {
       router_.send_request(RunState::request_id(c, send.message.attempt), to,
                            std::move(send.message.payload));
     } else {
-      router_.send_request(run_.request_from(c), to, P::as_request(std::move(send.message)));
+      router_.send_request(run_.request_from(c), to,
+                           step_.protocol.as_request(std::move(send.message)));
     }
   }
 
@@ -155,7 +156,7 @@ class SimulatedClients {
     if constexpr (P::has_clients) {
       const MadeInPlace event([&] {
         return Requested<typename ClientAlphabet::Request>{
-            RequestId(operation), P::operation(run_.load.operation(operation))};
+            RequestId(operation), step_.protocol.operation(run_.load.operation(operation))};
       });
       const Slot slot = events_.items.take();
       events_.items[slot].template emplace<ForClient>(c, 0,
@@ -166,7 +167,7 @@ class SimulatedClients {
 
   void answered(std::uint32_t c, RequestId request, const typename ClientAlphabet::Reply& reply) {
     HistoryOperation& operation = run_.load.operation(request.value());
-    P::close(operation, reply);
+    step_.protocol.close(operation, reply);
     const Load::Next next = run_.load.answered(c, request.value(), run_.now);
     runaway_.answered(operation);
     if (operation.outcome == HistoryOperation::Outcome::ok)

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "core/wire/codec.hpp"
+#include "sim/world/connections.hpp"
 #include "sim/world/drivers/event_queue.hpp"
 #include "sim/world/hooks.hpp"
 #include "sim/world/modelled_size.hpp"
@@ -21,8 +22,9 @@ namespace lockstep::sim {
 template <class P>
 class Transmitter {
  public:
-  Transmitter(RunState& run, EventQueue<P>& events, typename P::Watch& watch)
-      : run_(run), events_(events), watch_(watch) {}
+  Transmitter(RunState& run, EventQueue<P>& events, typename P::Watch& watch,
+              P& protocol = stateless_protocol<P>())
+      : run_(run), events_(events), watch_(watch), protocol_(protocol) {}
 
   // `make(slot, content, number)` fills the slot with the message that `content()` returns, and
   // returns a reference to that message.
@@ -47,8 +49,10 @@ class Transmitter {
       run.channels.choose_connection(uses_second_connection(message));
     Channels::Fate fate =
         run.channels.dispatch(run.now, from, to, run.channels.measures_bytes() ? size : 0);
-    if constexpr (requires { watch_.transmits(from, to, size, fate); })
-      watch_.transmits(from, to, run.last_message + 1, fate);
+    if constexpr (can_use_connections<P>) {
+      if (run.connections) run.connections->send(from, to, run.last_message + 1, fate);
+    }
+    if constexpr (provides::transmits<P>) watch_.transmits(from, to, run.last_message + 1, fate);
     if constexpr (provides::byzantine<P>) {
       const Duration delay = std::exchange(round_delay, {});
       const auto hold = [&](Channels::Copy& copy) {
@@ -64,7 +68,7 @@ class Transmitter {
     note_sent(number, from);
     // Decoding replaces all of a variant, so the original need not be moved.
     const auto content = [&] {
-      if constexpr (Variant<Message> && !requires { P::shares_memory(message); }) {
+      if constexpr (Variant<Message> && !requires { protocol_.shares_memory(message); }) {
         if (round_trip) return Message(first_alternative());
       }
       return Message(std::forward<Message>(message));
@@ -93,9 +97,9 @@ class Transmitter {
 
  private:
   template <class Message>
-  static bool uses_second_connection([[maybe_unused]] const Message& message) {
+  bool uses_second_connection([[maybe_unused]] const Message& message) const {
     if constexpr (std::same_as<Message, typename P::Machine::Alphabet::Message>)
-      return P::uses_second_connection(message);
+      return protocol_.uses_second_connection(message);
     return false;
   }
 
@@ -112,7 +116,7 @@ class Transmitter {
     const std::string_view name = run_.options.listener ? traced_name(message) : std::string_view();
     if constexpr (provides::client_connections<P>) {
       const bool is_request = from >= run_.endpoints.nodes;
-      if (is_request && !P::tolerates_duplicate_requests()) fate.duplicate.reset();
+      if (is_request && !protocol_.tolerates_duplicate_requests()) fate.duplicate.reset();
       if ((is_request || to >= run_.endpoints.nodes) && std::exchange(fate.damage, 0) != 0)
         fate.lost = "corrupt";
     }
@@ -160,15 +164,16 @@ class Transmitter {
     char& byte = wire_[by % wire_.size()];
     byte = static_cast<char>(byte ^ static_cast<char>(1 + (by >> 32) % 255));
     if (!wire::decode_into(std::string_view(wire_), message)) return false;
-    if constexpr (requires { P::well_formed(message); }) return P::well_formed(message);
+    if constexpr (requires { protocol_.well_formed(message); })
+      return protocol_.well_formed(message);
     return true;
   }
 
   template <class Message>
   void decode_sent(std::string_view bytes, Message& message) {
     wire::Reader reader(bytes, latest_bytes_);
-    if constexpr (requires { P::shares_memory(message); }) {
-      if (P::shares_memory(message)) {
+    if constexpr (requires { protocol_.shares_memory(message); }) {
+      if (protocol_.shares_memory(message)) {
         Message decoded;
         reader.get(decoded);
         return check(reader.complete() && decoded == message, "what was encoded is decoded");
@@ -187,6 +192,7 @@ class Transmitter {
   RunState& run_;
   EventQueue<P>& events_;
   typename P::Watch& watch_;
+  P& protocol_;
   std::string wire_;
   Bytes latest_bytes_;  // see wire::Reader
 };

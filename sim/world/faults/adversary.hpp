@@ -14,6 +14,11 @@
 
 namespace lockstep::sim {
 
+// Turns a message into the one with that name, and returns whether it could.
+struct DescribedConversion {
+  bool operator()(auto& message, std::string_view name) const { return turn_into(message, name); }
+};
+
 template <class Message>
 class Adversary {
  public:
@@ -33,11 +38,13 @@ class Adversary {
   }
 
   // Sets `out` to the messages that are sent in place of this one.
-  void turn(NodeId to, Message&& message, Random& random, std::vector<Outgoing>& out, Done& done) {
+  template <class Conversion = DescribedConversion>
+  void turn(NodeId to, Message&& message, Random& random, std::vector<Outgoing>& out, Done& done,
+            const Conversion& convert = {}) {
     // Strategies apply to the content of a sealed message.
     if constexpr (requires { unseal(message); }) {
       if (const auto envelope = unseal(message)) {
-        turn(to, std::move(message), random, out, done);
+        turn(to, std::move(message), random, out, done, convert);
         for (Outgoing& turned : out) seal(turned.message, *envelope);
         return;
       }
@@ -47,7 +54,7 @@ class Adversary {
     out.push_back({self_, std::move(message)});
     const auto name = [&]() -> std::string_view { return alternative_name(out.front().message); };
     const auto edit = [&](const Treason& strategy) {
-      return execute(strategy, to, random, out) ? std::optional(name()) : std::nullopt;
+      return execute(strategy, to, random, out, convert) ? std::optional(name()) : std::nullopt;
     };
     if (!policy_.apply(strategies_, {self_, to, name()}, random, std::ref(edit)))
       out.erase(out.begin());
@@ -62,12 +69,13 @@ class Adversary {
     past_[next_++ % past_.size()] = message;
   }
 
-  bool execute(const Treason& strategy, NodeId to, Random& random, std::vector<Outgoing>& out) {
+  bool execute(const Treason& strategy, NodeId to, Random& random, std::vector<Outgoing>& out,
+               const auto& convert) {
     Message& message = out.front().message;
     switch (strategy.kind) {
       case Kind::lie:
       case Kind::equivocate: {
-        const bool converted = !strategy.as.empty() && turn_into(message, strategy.as);
+        const bool converted = !strategy.as.empty() && convert(message, strategy.as);
         const Change change{strategy.set, amount_for(strategy, to)};
         return (!strategy.field.empty() && rewrite(message, strategy.field, change)) || converted;
       }

@@ -36,8 +36,12 @@ class CheckedStep {
   using NodeEvent = Event<Alphabet>;
   using ClientAlphabet = typename P::Client::Alphabet;
 
-  explicit CheckedStep(RunState& run)
-      : factory(run.scenario), nodes(run.endpoints), watch(factory.make_watch()), run_(run) {}
+  explicit CheckedStep(RunState& run, P& run_protocol = stateless_protocol<P>())
+      : protocol(run_protocol),
+        factory(run.scenario, protocol),
+        nodes(run.endpoints),
+        watch(factory.make_watch()),
+        run_(run) {}
 
   // Creates the state machine. Its first step must be Started, with the same records.
   [[gnu::cold]] void create(std::uint32_t n, std::uint64_t seed, const Records& records) {
@@ -133,10 +137,10 @@ class CheckedStep {
     run_.begin_trace(nodes.endpoint_of(n), message);
     TracedStep& traced = run_.traced;
     describe(traced, event, out);
-    traced.state = P::state_text(*nodes[n].machine);
+    traced.state = protocol.state_text(*nodes[n].machine);
     traced.second_copy = nodes.is_copy(n);
     // A second copy has no role, so that readers do not mistake it for the original.
-    if (!traced.second_copy) return set_role(traced, P::role(*nodes[n].machine));
+    if (!traced.second_copy) return set_role(traced, protocol.role(*nodes[n].machine));
     traced.state = "second copy: " + traced.state;
   }
 
@@ -147,23 +151,24 @@ class CheckedStep {
   std::string field(std::uint32_t n, const std::string& name) const {
     if (!nodes[n].machine) return "down";
     const Machine& machine = *nodes[n].machine;
-    if (name == "role") return std::string(P::role(machine).role);
-    if (name == "term") return std::to_string(P::role(machine).term);
+    if (name == "role") return std::string(protocol.role(machine).role);
+    if (name == "term") return std::to_string(protocol.role(machine).term);
     if constexpr (provides::field<P>) {
-      if (name != "commit") return P::field(machine, name);
+      if (name != "commit") return protocol.field(machine, name);
     }
     check(name == "commit", "a protocol that lists further fields has P::field");
-    return std::to_string(P::role(machine).commit);
+    return std::to_string(protocol.role(machine).commit);
   }
 
+  P& protocol;
   MachineFactory<P> factory;
   Nodes<Machine> nodes;
   typename P::Watch watch;
   Effects<Alphabet> effects;  // of the latest step of a node
 
  private:
-  [[gnu::flatten]] static bool leads(const Machine& machine) {
-    return plays(P::role(machine).role, "leader");
+  [[gnu::flatten]] bool leads(const Machine& machine) const {
+    return plays(protocol.role(machine).role, "leader");
   }
 
   [[gnu::cold]] void fail(std::uint32_t endpoint, const auto& event, const char* reason) {
@@ -198,7 +203,7 @@ class CheckedStep {
     using Message = typename Alphabet::Message;
     NodeChange change{.node = n};
     if (event != nullptr) {
-      const RoleView view = P::role(*nodes[n].machine);
+      const RoleView view = protocol.role(*nodes[n].machine);
       change = {n, view.role, view.commit,
                 std::holds_alternative<Started<typename Alphabet::Record>>(*event)};
       if (const auto* received = std::get_if<Received<Message>>(event))

@@ -18,25 +18,25 @@ class MachineFactory {
  public:
   using Config = typename P::Config;
 
-  // The scenario must outlive the factory.
-  explicit MachineFactory(const Scenario& scenario)
-      : scenario_(scenario), config_(P::config(scenario)) {}
+  // Both arguments must outlive the factory.
+  explicit MachineFactory(const Scenario& scenario, P& protocol = stateless_protocol<P>())
+      : protocol_(protocol), scenario_(scenario), config_(protocol.config(scenario)) {}
 
   [[nodiscard]] const Config& config() const { return config_; }
   [[gnu::cold]] const Config& config_of(NodeId node) {
     const auto own = scenario_.servers.find(node);
     if (own == scenario_.servers.end() || own->second.config.empty()) return config_;
     if (!own_configs_.contains(node))
-      own_configs_.emplace(node, P::config(*with_config(scenario_, own->second.config)));
+      own_configs_.emplace(node, protocol_.config(*with_config(scenario_, own->second.config)));
     return own_configs_.at(node);
   }
 
   [[gnu::cold]] typename P::Machine make(NodeId node, std::uint64_t seed,
                                          [[maybe_unused]] std::uint32_t wiped) {
     if constexpr (provides::wiped<P>) {
-      return P::make(node, scenario_, config_of(node), seed, wiped);
+      return protocol_.make(node, scenario_, config_of(node), seed, wiped);
     } else {
-      return P::make(node, scenario_, config_of(node), seed);
+      return protocol_.make(node, scenario_, config_of(node), seed);
     }
   }
 
@@ -49,6 +49,7 @@ class MachineFactory {
   }
 
  private:
+  P& protocol_;
   const Scenario& scenario_;
   const Config config_;
   std::map<NodeId, Config> own_configs_;

@@ -13,6 +13,7 @@
 #include "core/base/random.hpp"
 #include "sim/world/byzantine/engine.hpp"
 #include "sim/world/channels.hpp"
+#include "sim/world/connections.hpp"
 #include "sim/world/declared_checks.hpp"
 #include "sim/world/disk_meters.hpp"
 #include "sim/world/fabric/fabric.hpp"
@@ -110,6 +111,7 @@ struct RunState {
   QuietChecks quiet_checks;
   bool nodes_missing = false;     // at the end, some node is down or paused
   mutable Instant awaited_until;  // awaits_operations() looks at the history again from then on
+  std::unique_ptr<Connections> connections;  // on top of `channels`; null if the nodes use none
 };
 
 // Lets a fabric drive the agenda of a run.

@@ -1,21 +1,22 @@
-#include "sim/hosted/connections.hpp"
+#include "sim/world/connections.hpp"
 
 #include <algorithm>
 #include <string>
 #include <utility>
 
 #include "sim/base/json_tree.hpp"
+#include "sim/scenario/formats.hpp"
 
-namespace lockstep::hosted {
+namespace lockstep::sim {
 namespace {
 
-Payload event_about(const char* type, std::uint32_t peer) {
+hosted::Payload event_about(const char* type, std::uint32_t peer) {
   return {type, R"({"peer":)" + std::to_string(peer + 1) + "}"};
 }
 
 }  // namespace
 
-Connections::Connections(const ConnectionSettings& settings, std::uint32_t nodes,
+Connections::Connections(const hosted::ConnectionSettings& settings, std::uint32_t nodes,
                          std::uint64_t seed, Simulator simulator)
     : settings_(settings),
       nodes_(nodes),
@@ -62,8 +63,25 @@ bool Connections::can_send(std::uint32_t from, std::uint32_t to) const {
   return own.is_alive && own.state == State::open;
 }
 
-void Connections::sent(std::uint32_t from, std::uint32_t to, std::uint64_t message) {
-  end(to, from).incoming.push_back(message);
+void Connections::send(std::uint32_t from, std::uint32_t to, std::uint64_t message,
+                       Channels::Fate& fate) {
+  if (!carries(from, to)) return;
+  fate.duplicate.reset();
+  if (std::exchange(fate.damage, 0) != 0) fate.lost = "corrupt";
+  if (!can_send(from, to)) {
+    fate.lost = "cut";
+  } else if (fate.lost.empty()) {
+    end(to, from).incoming.push_back(message);
+  } else {
+    reset(from, to);
+  }
+}
+
+bool Connections::admits(std::uint32_t from, std::uint32_t to, std::uint64_t message,
+                         const Requested<hosted::Payload>* request) {
+  if (carries(from, to)) return receives(from, to, message);
+  if (request == nullptr || message != 0 || !is_connection_event(request->request)) return true;
+  return learns(to, request->request);
 }
 
 void Connections::reset(std::uint32_t from, std::uint32_t to) {
@@ -91,8 +109,8 @@ bool Connections::receives(std::uint32_t from, std::uint32_t to, std::uint64_t m
   return false;
 }
 
-bool Connections::learns(std::uint32_t node, const Payload& event) {
-  const auto number = JsonTree::parse(event.body).value().find("peer")->integer().value();
+bool Connections::learns(std::uint32_t node, const hosted::Payload& event) {
+  const auto number = hosted::JsonTree::parse(event.body).value().find("peer")->integer().value();
   const auto peer = static_cast<std::uint32_t>(number - 1);
   State& state = end(node, peer).state;
   const bool opens = event.type == connected_event;
@@ -149,4 +167,13 @@ void Connections::close(std::uint32_t node, std::uint32_t peer) {
   plan_opening(node, peer);
 }
 
-}  // namespace lockstep::hosted
+std::unique_ptr<Connections> make_connections(const Scenario& scenario,
+                                              Connections::Simulator simulator) {
+  if (scenario.format == nullptr || !scenario.format->definition) return nullptr;
+  const auto& settings = scenario.format->definition->description().connections;
+  if (!settings) return nullptr;
+  return std::make_unique<Connections>(*settings, scenario.nodes,
+                                       mix_seed(scenario.seed, 0x636F6E6E), std::move(simulator));
+}
+
+}  // namespace lockstep::sim
