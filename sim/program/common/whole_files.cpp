@@ -1,6 +1,7 @@
 #include "sim/program/common/whole_files.hpp"
 
 #include <fmt/core.h>
+#include <unistd.h>
 
 #include <fstream>
 #include <sstream>
@@ -10,6 +11,12 @@
 
 namespace lockstep::sim {
 namespace fs = std::filesystem;
+
+std::string writer_mark() {
+  char host[256] = "";
+  gethostname(host, sizeof host - 1);
+  return fmt::format(".{}-{}", host, getpid());
+}
 
 void write_whole(const fs::path& path, const std::string& content, const std::string& mark) {
   const fs::path partial = path.string() + mark + ".partial";

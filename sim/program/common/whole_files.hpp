@@ -6,6 +6,9 @@
 
 namespace lockstep::sim {
 
+// ".host-pid", because hosts that share a folder may have processes of the same number.
+[[nodiscard]] std::string writer_mark();
+
 // `mark` keeps several writers of one path apart until they rename. Throws OutputError.
 void write_whole(const std::filesystem::path& path, const std::string& content,
                  const std::string& mark = "");

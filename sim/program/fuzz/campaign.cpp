@@ -8,11 +8,14 @@
 
 #include "core/base/random.hpp"
 #include "sim/hosted/administration/generator.hpp"
+#include "sim/hosted/child/in_process.hpp"
 #include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/worker_pool.hpp"
+#include "sim/program/fuzz/corpus.hpp"
 #include "sim/program/fuzz/shared_state_sample.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/scenario/write_json.hpp"
 #include "sim/search/fuzz/uneven_links.hpp"
 #include "sim/search/guided/dense_scenario.hpp"
 #include "sim/search/guided/encoding.hpp"
@@ -46,16 +49,21 @@ Json answer_of(const Scenario& scenario, const Outcome& outcome) {
   return answer;
 }
 
-// The task is "+" or "-" for RunOptions::tests_shared_state, and then the recipe.
+// The task is "+" or "-" for RunOptions::tests_shared_state, and then a recipe or a scenario. The
+// answer is a line of JSON, and then the scenario of the run's feedback.
 std::string perform(const CampaignPlan& plan, const std::string& task) {
-  const guided::Recipe recipe = guided::decode_recipe(Json::parse(task.substr(1)));
-  const std::uint64_t seed = recipe.seed;
-  if (plan.dies == seed) std::abort();
-  if (plan.hangs == seed) {
-    for (;;) pause();
+  std::string name = "stored", text = task.substr(1);
+  bool is_observed = is_guided(plan);
+  if (text.starts_with('[')) {
+    const guided::Recipe recipe = guided::decode_recipe(Json::parse(text));
+    if (plan.dies == recipe.seed) std::abort();
+    if (plan.hangs == recipe.seed) {
+      for (;;) pause();
+    }
+    name = "seed-" + std::to_string(recipe.seed);
+    text = write_json(scenario_of(plan, recipe));
+    is_observed = recipe.method != guided::Recipe::Method::broad;
   }
-  const std::string name = "seed-" + std::to_string(seed);
-  const std::string text = scenario_of(plan, recipe).dump();
   Scenario scenario = parse_scenario(name, text);
   scenario.expect.strict = false;  // strict mode applies to the sum of the runs
   RunOptions options;
@@ -63,16 +71,16 @@ std::string perform(const CampaignPlan& plan, const std::string& task) {
   options.search_steps = campaign_search_steps;
   options.tests_shared_state = task.starts_with('+');
   std::optional<guided::Observer> observer;
-  if (recipe.method != guided::Recipe::Method::broad) observer.emplace(scenario);
-  hosted::SeenEvents events;
+  if (is_observed) options.observers.push_back(&observer.emplace(scenario));
+  hosted::SeenEvents events(options);
   const Outcome outcome = execute(scenario, FabricKind::loop, options);
   Json answer = answer_of(scenario, outcome);
   answer["seen"] = NeverSeen::seen_in(scenario, outcome, events);
   guided::Feedback feedback{outcome.steps};
   if (observer) feedback.observation = observer->observation();
-  if (observer && outcome.verdict == RunVerdict::pass) feedback.scenario = text;
   answer["feedback"] = guided::encode(feedback);
-  return answer.dump();
+  const bool can_continue = observer && outcome.verdict == RunVerdict::pass;
+  return write_json(answer) + '\n' + (can_continue ? text : "");
 }
 
 RunEnd end_from(const WorkerAnswer& answer, const Json& told) {
@@ -91,6 +99,32 @@ RunEnd end_from(const WorkerAnswer& answer, const Json& told) {
   return end;
 }
 
+Json told_in(const WorkerAnswer& answer) {
+  if (answer.kind != WorkerAnswer::Kind::answered) return {};
+  return Json::parse(answer.text.substr(0, answer.text.find('\n')));
+}
+
+guided::Feedback feedback_in(const WorkerAnswer& answer, const Json& told) {
+  if (told.is_null()) return {};
+  guided::Feedback feedback = guided::decode_feedback(told.at("feedback"));
+  feedback.scenario = answer.text.substr(answer.text.find('\n') + 1);
+  return feedback;
+}
+
+RunEnd differing_end(bool finished) {
+  return {RunEnd::Kind::differs, "digest",
+          finished ? "a second run produced a different digest" : "a second run did not finish",
+          "digest"};
+}
+
+// Empty if the run cannot be continued.
+std::vector<std::uint64_t> states_reached(const guided::Feedback& feedback) {
+  std::vector<std::uint64_t> states;
+  if (!feedback.can_be_continued()) return states;
+  for (const auto& [state, moment] : feedback.observation.situations) states.push_back(state);
+  return states;
+}
+
 // Epochs send operations of their own, which would ignore the operations that --set has chosen.
 guided::Strategies strategies_of(const CampaignPlan& plan) {
   guided::Strategies strategies = plan.strategies;
@@ -103,6 +137,12 @@ guided::Strategies strategies_of(const CampaignPlan& plan) {
   return strategies;
 }
 
+WorkerPool::Host host_of(const CampaignPlan& plan) {
+  const auto launch = child::find_launch(protocol_named(plan.protocol).format.program);
+  if (!launch) return {};
+  return std::bind_front(child::work_within_interpreter, *launch);
+}
+
 class Campaign {
  public:
   Campaign(const CampaignPlan& plan, const CampaignEvents& events)
@@ -110,7 +150,7 @@ class Campaign {
         events_(events),
         result_(plan.protocol),
         pool_([&plan](const std::string& task) { return perform(plan, task); }, plan.jobs,
-              {.patience = plan.patience, .time_limit = plan.patience * slow_run_factor}),
+              {.patience = plan.patience, .time_limit = plan.patience * slow_run_factor}, host_of(plan)),
         next_(plan.first) {
     if (!is_guided(plan)) return;
     const hosted::Definition& definition = *protocol_named(plan.protocol).format.definition;
@@ -119,19 +159,32 @@ class Campaign {
 
   guided::Recipe next_recipe() { return guide_ ? guide_->next(next_++) : guided::Recipe{next_++}; }
 
+  // Returns false if it was interrupted.
+  bool replay_corpus() {
+    if (plan_.corpus == nullptr) return true;
+    replay_findings();
+    if (result_.findings < plan_.most_findings) replay_runs();
+    seeds_start_ = Clock::now();
+    result_.wall_seconds = seconds_since_start();
+    result_.interrupted = NotesInterrupts::came();
+    return !result_.interrupted;
+  }
+
+  // REQUIRES: replay_corpus() was called.
   CampaignResult run() {
-    for (;;) {
+    const bool has_seeds = plan_.part != CampaignPlan::Part::replays;
+    while (has_seeds && !result_.interrupted) {
       while (pool_.open() < pool_.wanted() && (!guide_ || guide_->ready()) && more())
         give(first_run(next_recipe()));
       if (pool_.open() == 0) break;
       if (const auto answer = pool_.take(std::chrono::milliseconds(200)))
-        guide_ ? take_in_order(*answer) : take(*answer);
+        guide_ || plan_.corpus ? take_in_order(*answer) : take(*answer);
       result_.interrupted = NotesInterrupts::came();
       result_.wall_seconds = seconds_since_start();
       if (result_.interrupted) break;
       if (events_.tick) events_.tick(result_);
     }
-    list_liveness();
+    if (has_seeds) list_liveness();
     result_.strict = plan_.strict;
     return std::move(result_);
   }
@@ -142,6 +195,64 @@ class Campaign {
     std::optional<std::uint64_t> digest;  // of its first time, when this is its second
     bool tests_shared_state;
   };
+
+  // Passes the answers to `take` in the order of the tasks. Stops at an interruption.
+  void run_in_order(const std::vector<std::string>& tasks,
+                    const std::function<void(std::size_t, const WorkerAnswer&)>& take) {
+    std::map<std::uint64_t, WorkerAnswer> answers;
+    for (std::size_t given = 0, taken = 0; taken < tasks.size() && !NotesInterrupts::came();) {
+      for (; given < tasks.size() && pool_.open() < pool_.wanted(); ++given)
+        pool_.give(given, tasks[given]);
+      if (const auto answer = pool_.take(std::chrono::milliseconds(200)))
+        answers.emplace(answer->number, *answer);
+      for (; answers.contains(taken); answers.erase(taken++)) take(taken, answers.at(taken));
+    }
+  }
+
+  // A finding that passes runs a second time, because its digests may be what differed.
+  void replay_findings() {
+    std::vector<std::string> tasks, second_tasks;
+    const std::vector<CorpusEntry>& findings = plan_.corpus->findings();
+    for (const CorpusEntry& finding : findings) tasks.push_back("+" + finding.scenario.dump());
+    std::vector<std::pair<const CorpusEntry*, Json>> passed;  // with their digests
+    run_in_order(tasks, [&](std::size_t i, const WorkerAnswer& answer) {
+      const Json told = told_in(answer);
+      const RunEnd end = take_replay(findings[i], answer, told);
+      if (end.kind != RunEnd::Kind::passed) return plan_.corpus->replayed_finding(findings[i], end);
+      passed.emplace_back(&findings[i], told.at("digest"));
+      second_tasks.push_back(tasks[i]);
+    });
+    run_in_order(second_tasks, [&](std::size_t i, const WorkerAnswer& answer) {
+      const auto& [finding, digest] = passed[i];
+      const Json told = told_in(answer);
+      result_.timed_out += answer.progressing ? 1 : 0;
+      const bool same = answer.progressing || (!told.is_null() && told.at("digest") == digest);
+      const RunEnd end = same ? RunEnd() : differing_end(!told.is_null());
+      plan_.corpus->replayed_finding(*finding, end);
+      if (!same) report(*finding, end);
+    });
+  }
+
+  void replay_runs() {
+    std::vector<std::string> tasks;
+    const std::vector<CorpusEntry>& runs = plan_.corpus->runs();
+    for (const CorpusEntry& run : runs) tasks.push_back("-" + run.scenario.dump());
+    run_in_order(tasks, [&](std::size_t i, const WorkerAnswer& answer) {
+      const Json told = told_in(answer);
+      if (plan_.part != CampaignPlan::Part::seeds) (void)take_replay(runs[i], answer, told);
+      guided::Feedback feedback = feedback_in(answer, told);
+      plan_.corpus->replayed_run(runs[i], states_reached(feedback));
+      if (feedback.can_be_continued()) guide_->resume(runs[i].pace, std::move(feedback));
+    });
+  }
+
+  RunEnd take_replay(const CorpusEntry& entry, const WorkerAnswer& answer, const Json& told) {
+    RunEnd end = end_from(answer, told);
+    result_.timed_out += answer.progressing ? 1 : 0;
+    if (!told.is_null()) add(told);
+    if (end.finding()) report(entry, end);
+    return end;
+  }
 
   Run first_run(const guided::Recipe& recipe) {
     const auto text = [&]() -> std::string {
@@ -177,7 +288,7 @@ class Campaign {
   }
   [[nodiscard]] bool more() {
     ended_ = ended_ || result_.findings >= plan_.most_findings ||
-             (plan_.time && Clock::now() - start_ >= *plan_.time) ||
+             (plan_.time && Clock::now() - seeds_start_ >= *plan_.time) ||
              (result_.last_seed && *result_.last_seed == plan_.last);
     if (!ended_) result_.last_seed = next_;
     return !ended_;
@@ -193,6 +304,12 @@ class Campaign {
   void report(const guided::Recipe& recipe, RunEnd end) {
     ++result_.findings;
     if (events_.found) events_.found({recipe.seed, std::move(end), seconds_since_start(), recipe});
+  }
+  void report(const CorpusEntry& entry, const RunEnd& end) {
+    ++result_.findings;
+    const auto seed = entry.scenario.value("seed", std::uint64_t{1});
+    if (events_.found)
+      events_.found({seed, end, seconds_since_start(), {}, entry.scenario, entry.file});
   }
 
   // Takes first runs in the order of their seeds, and none after the last wanted finding.
@@ -212,16 +329,14 @@ class Campaign {
     const Run run = runs_.at(answer.number);
     runs_.erase(answer.number);
     const bool answered = answer.kind == WorkerAnswer::Kind::answered;
-    const Json told = answered ? Json::parse(answer.text) : Json();
+    const Json told = told_in(answer);
     const RunEnd end = end_from(answer, told);
     result_.timed_out += answer.progressing ? 1 : 0;
     if (run.digest && answer.progressing) return;
     if (run.digest) return take_second(run, answered, told);
     ++result_.runs;
     if (answered) add(told);
-    if (guide_)
-      guide_->add(run.recipe,
-                  answered ? guided::decode_feedback(told.at("feedback")) : guided::Feedback());
+    if (guide_) learn(run.recipe, feedback_in(answer, told));
     if (end.kind == RunEnd::Kind::undecided) {
       ++result_.undecided;
       if (!result_.first_undecided) {
@@ -234,15 +349,16 @@ class Campaign {
       give({run.recipe, told.at("digest").get<std::uint64_t>(), run.tests_shared_state});
   }
 
+  void learn(const guided::Recipe& recipe, guided::Feedback feedback) {
+    if (plan_.corpus != nullptr)
+      plan_.corpus->offer({feedback.scenario, recipe.pace, states_reached(feedback)});
+    guide_->add(recipe, std::move(feedback));
+  }
+
   void take_second(const Run& run, bool answered, const Json& told) {
     ++result_.twice;
     if (answered && told.at("digest") == *run.digest) return;
-    RunEnd end;
-    end.kind = RunEnd::Kind::differs;
-    end.rule = end.fingerprint = "digest";
-    end.text =
-        answered ? "a second run produced a different digest" : "a second run did not finish";
-    report(run.recipe, std::move(end));
+    report(run.recipe, differing_end(answered));
   }
 
   void add(const Json& told) {
@@ -269,7 +385,7 @@ class Campaign {
   CampaignResult result_;
   NotesInterrupts notes_;
   WorkerPool pool_;
-  Clock::time_point start_ = Clock::now();
+  Clock::time_point start_ = Clock::now(), seeds_start_ = start_;
   std::uint64_t next_;
   std::uint64_t numbers_ = 0;
   bool ended_ = false;
@@ -323,6 +439,17 @@ Json scenario_of(const CampaignPlan& plan, const guided::Recipe& recipe) {
   });
 }
 
+Json scenario_of(const CampaignPlan& plan, const Finding& finding) {
+  Json scenario = finding.scenario;
+  try {
+    if (scenario.is_null() && !finding.first_seed) scenario = scenario_of(plan, finding.recipe);
+  } catch (const std::exception&) {
+    return nullptr;  // the finding is this error
+  }
+  if (!scenario.is_null()) scenario["why"] = finding.end.rule + ": " + finding.end.text;
+  return scenario;
+}
+
 Json last_scenario(const CampaignPlan& plan) {
   if (!is_guided(plan)) return drawn_scenario(plan, plan.last);
   CampaignPlan earlier = plan;
@@ -332,12 +459,15 @@ Json last_scenario(const CampaignPlan& plan) {
   earlier.twice_percent = 0;
   const CampaignEvents no_events;
   Campaign campaign(earlier, no_events);
+  if (!campaign.replay_corpus()) return nullptr;
   if (plan.first < plan.last && campaign.run().interrupted) return nullptr;
   return scenario_of(plan, campaign.next_recipe());
 }
 
 CampaignResult run_campaign(const CampaignPlan& plan, const CampaignEvents& events) {
-  return Campaign(plan, events).run();
+  Campaign campaign(plan, events);
+  campaign.replay_corpus();
+  return campaign.run();
 }
 
 }  // namespace lockstep::sim

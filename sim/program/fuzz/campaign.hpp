@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/program/fuzz/never_seen.hpp"
@@ -27,7 +28,12 @@ constexpr std::uint64_t campaign_search_steps = 300'000;
 constexpr int slow_run_factor = 10;
 constexpr std::size_t campaign_warnings = 20;  // the most that a campaign keeps
 
+class Corpus;
+
 struct CampaignPlan {
+  // On an engine, one process replays the corpus, and others run the seeds.
+  enum class Part : std::uint8_t { whole, replays, seeds };
+
   std::string protocol;
   Budget budget = Budget::majority;
   std::optional<Json> base;  // draw around this scenario, …
@@ -44,6 +50,8 @@ struct CampaignPlan {
   guided::Strategies strategies = {};
   CampaignSettings settings = {};
   bool strict = false;  // a check that no run judged makes the campaign undecided
+  Corpus* corpus = nullptr;  // is replayed before the first seed, and gets the new runs
+  Part part = Part::whole;
 };
 
 struct Finding {
@@ -51,6 +59,13 @@ struct Finding {
   RunEnd end;
   double wall_seconds = 0;  // since the campaign began
   guided::Recipe recipe = {};
+  Json scenario = {};                            // null if the recipe generates it
+  std::string stored_file = {};                  // in the corpus; empty if a seed found it
+  std::optional<std::uint64_t> first_seed = {};  // of the shard that found it
+
+  [[nodiscard]] std::string origin() const {
+    return stored_file.empty() ? "seed " + std::to_string(seed) : stored_file;
+  }
 };
 
 struct CampaignResult {
@@ -68,11 +83,15 @@ struct CampaignResult {
   std::set<std::string> warnings = {};  // the distinct Outcome::protocol_warnings
   CheckList checks = {};
   bool strict = false;  // as in the plan
+  std::vector<std::pair<std::uint64_t, std::uint64_t>> shards = {};  // first and last seeds
+  std::string incomplete = {};  // says which shards are missing; the campaign then cannot pass
 };
 
 // Whether the scenario of a seed depends on the campaign's earlier runs (sim/search/guided).
 [[nodiscard]] bool is_guided(const CampaignPlan& plan);
 [[nodiscard]] Json scenario_of(const CampaignPlan& plan, const guided::Recipe& recipe);
+// With the failure in its `why`. Null if generating the scenario is what failed.
+[[nodiscard]] Json scenario_of(const CampaignPlan& plan, const Finding& finding);
 // The scenario of `plan.last`. For a guided campaign, this runs the seeds before it, and returns
 // null if it is interrupted.
 [[nodiscard]] Json last_scenario(const CampaignPlan& plan);

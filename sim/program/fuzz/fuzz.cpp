@@ -7,7 +7,6 @@
 #include <charconv>
 #include <ctime>
 #include <filesystem>
-#include <fstream>
 #include <sstream>
 
 #include "core/base/random.hpp"
@@ -16,7 +15,13 @@
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/own_command.hpp"
 #include "sim/program/common/progress_log.hpp"
+#include "sim/program/common/whole_files.hpp"
 #include "sim/program/fuzz/campaign.hpp"
+#include "sim/program/fuzz/corpus.hpp"
+#include "sim/program/fuzz/distributed.hpp"
+#include "sim/program/fuzz/findings.hpp"
+#include "sim/program/fuzz/flags.hpp"
+#include "sim/program/fuzz/shard_result.hpp"
 #include "sim/program/fuzz/summary.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/program/words.hpp"
@@ -26,24 +31,11 @@
 #include "sim/search/fuzz/pretty.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/registry.hpp"
+#include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
 namespace fs = std::filesystem;
 namespace {
-
-struct FuzzFlags {
-  std::string protocol;
-  std::string seeds, from, byzzfuzz, budget = "majority";
-  std::string out = "results/fuzz";
-  std::vector<std::string> settings, ignored;
-  std::optional<std::string> junit;
-  std::optional<double> minutes;
-  std::vector<std::string> without;
-  unsigned jobs = 1, twice = 5;
-  std::uint64_t patience = 60;
-  std::optional<std::uint64_t> stop_at, print, dies, hangs;
-  bool json = false, no_write = false, strict = false;
-};
 
 // "A..B", "A.." or "A".
 void read_seeds(const std::string& text, CampaignPlan& plan) {
@@ -169,7 +161,7 @@ void add_settings(const FuzzFlags& flags, const ProtocolFormat& format, Campaign
 CampaignPlan plan_of(const FuzzFlags& flags) {
   CampaignPlan plan;
   const ProtocolFormat& format = format_to_fuzz(flags.protocol);
-  if (flags.from.empty()) warn_of_skipped_requests(format);
+  if (flags.from.empty() && !flags.shard_result) warn_of_skipped_requests(format);
   plan.protocol = format.name;
   plan.written = {{"protocol", flags.protocol}};
   plan.budget = flags.budget == "none" ? Budget::none : Budget::majority;
@@ -212,6 +204,7 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
   if (flags.stop_at) plan.most_findings = *flags.stop_at;
   plan.dies = flags.dies;
   plan.hangs = flags.hangs;
+  if (flags.shard_result) plan.part = CampaignPlan::Part::seeds;
   return plan;
 }
 
@@ -264,78 +257,6 @@ class Ticker {
   double next_ = 1;
 };
 
-// What was found, by fingerprint: the first of each in full, ten of each as files.
-class Findings {
- public:
-  Findings(const CampaignPlan& plan, const FuzzFlags& flags) : plan_(plan), flags_(flags) {}
-
-  void add(const Finding& finding) {
-    const std::uint64_t times = ++found_.times[finding.end.fingerprint];
-    differs_only_ = differs_only_ && finding.end.kind == RunEnd::Kind::differs;
-    found_.lowest_seed = std::min(found_.lowest_seed.value_or(finding.seed), finding.seed);
-    const std::string file = times <= 10 ? save(finding) : "";
-    if (times > 1) return;
-    const std::string again = command_for(finding, file);
-    found_.firsts.push_back({finding, file, again});
-    if (flags_.json) return;
-    fmt::print("seed {}: {}: {}: {}\n  again: {}\n", finding.seed, name_of(finding.end.kind),
-               finding.end.rule, finding.end.text, again);
-    std::fflush(stdout);
-  }
-  [[nodiscard]] bool differs_only() const { return differs_only_; }
-  [[nodiscard]] const FindingsByKind& found() const { return found_; }
-
- private:
-  [[nodiscard]] std::string seeds_to_repeat(std::uint64_t seed) const {
-    std::string text =
-        is_guided(plan_) ? fmt::format("{}..{}", plan_.first, seed) : std::to_string(seed);
-    for (const std::string& strategy : flags_.without) text += " --without " + strategy;
-    return text;
-  }
-
-  [[nodiscard]] std::string command_for(const Finding& finding, const std::string& file) const {
-    if (!file.empty()) {
-      return fmt::format("{} run {} --fabric loop{}", own_command(), command_argument(file),
-                         finding.end.kind == RunEnd::Kind::differs ? " --twice" : "");
-    }
-    std::string line =
-        fmt::format("{} fuzz {} --seeds {}", own_command(), command_argument(flags_.protocol),
-                    seeds_to_repeat(finding.seed));
-    if (plan_.budget == Budget::none) line += " --budget none";
-    if (plan_.byzzfuzz) line += " --byzzfuzz " + flags_.byzzfuzz;
-    if (!flags_.from.empty()) line += " --from " + command_argument(flags_.from);
-    for (const auto& setting : flags_.settings) line += " --set " + command_argument(setting);
-    for (const auto& rule : flags_.ignored) line += " --ignore " + command_argument(rule);
-    return line;
-  }
-
-  // The path, or nothing when nothing is to be written.
-  [[nodiscard]] std::string save(const Finding& finding) const {
-    if (flags_.no_write) return "";
-    Json scenario;
-    try {
-      scenario = scenario_of(plan_, finding.recipe);
-    } catch (const std::exception&) {
-      return "";  // drawing it is what went wrong
-    }
-    const fs::path folder = fs::path(flags_.out) / plan_.protocol;
-    require_writable(folder);
-    scenario["why"] = finding.end.rule + ": " + finding.end.text;
-    const fs::path path = folder / fmt::format("seed-{}.json", finding.seed);
-    scenario = put_down(scenario, plan_.written, path.string());
-    std::ofstream file(path, std::ios::binary);
-    file << pretty(scenario);
-    file.close();
-    if (!file) throw OutputError(fmt::format("{}: cannot write; is the disk full?", path.string()));
-    return path.string();
-  }
-
-  const CampaignPlan& plan_;
-  const FuzzFlags& flags_;
-  FindingsByKind found_;
-  bool differs_only_ = true;
-};
-
 int print_scenario(CampaignPlan plan, const FuzzFlags& flags) {
   plan.last = *flags.print;
   if (flags.seeds.empty() || plan.first > plan.last) plan.first = plan.last;
@@ -351,11 +272,42 @@ int print_scenario(CampaignPlan plan, const FuzzFlags& flags) {
   return exit_pass;
 }
 
-int fuzz(const FuzzFlags& flags) {
+void refuse_conflicting_flags(const FuzzFlags& flags) {
+  const auto refuse = [&](std::initializer_list<const char*> names, const char* why) {
+    for (const char* name : names) {
+      if (std::ranges::count(flags.given, name) > 0)
+        throw BadUsage(fmt::format("{}: {}", name, why));
+    }
+  };
   if (flags.junit && flags.print) throw BadUsage("--print runs nothing; omit --junit");
+  if (flags.corpus && flags.corpus->empty()) throw BadUsage("--corpus: expected a folder");
+  if (flags.engine != "parallel")
+    refuse({"--sshlogin", "--sshloginfile"}, "requires --engine parallel");
+  if (flags.engine != "slurm") refuse({"--slurm-option"}, "requires --engine slurm");
+  if (flags.engine == "local") {
+    refuse({"--shards"}, "requires --engine parallel or --engine slurm");
+  } else {
+    refuse({"--print", "--no-write"}, "applies only to this machine; omit --engine");
+  }
+}
+
+int fuzz_shard(const CampaignPlan& plan, const std::string& result_file) {
+  const Json result = run_campaign_shard(plan);
+  write_whole(result_file, json_text(result), writer_mark());
+  return result.at("interrupted") == true ? exit_interrupted : exit_pass;
+}
+
+int fuzz(const FuzzFlags& flags) {
+  refuse_conflicting_flags(flags);
   if (flags.junit) write_unfinished_junit(*flags.junit, flags.protocol);
-  const CampaignPlan plan = plan_of(flags);
+  CampaignPlan plan = plan_of(flags);
+  std::optional<Corpus> corpus;
+  if (flags.corpus) {
+    const bool writes = !flags.no_write && !flags.print && !flags.shard_result;
+    plan.corpus = &corpus.emplace(*flags.corpus, plan, writes);
+  }
   if (flags.print) return print_scenario(plan, flags);
+  if (flags.shard_result) return fuzz_shard(plan, *flags.shard_result);
   if (!flags.no_write) require_writable(fs::path(flags.out) / plan.protocol);
   if (!flags.json) {
     fmt::print("fuzz {}: seeds {}..{}\n", plan.protocol, plan.first,
@@ -379,15 +331,32 @@ int fuzz(const FuzzFlags& flags) {
       ticker.show(so_far);
       log.note([&] { return ticker.text(so_far); });
     };
-    result = run_campaign(plan, events);
+    result = flags.engine == "local" ? run_campaign(plan, events)
+                                     : run_distributed_campaign(plan, flags, events);
     log.end(fmt::format("{} runs, {} found", result->runs, result->findings));
   }
+  if (corpus) corpus->save();
   const CampaignSummary summary{plan, *result, findings.found(), flags.settings};
   fmt::print("{}", flags.json ? summary.json().dump() + "\n" : summary.text());
   if (flags.junit) summary.write_junit_report(*flags.junit);
   if (result->interrupted) return exit_interrupted;
   if (result->findings == 0) return why_undecided(*result).empty() ? exit_pass : exit_undecided;
   return findings.differs_only() ? exit_not_deterministic : exit_violated;
+}
+
+void add_distribution_flags(Word& word, FuzzFlags& flags) {
+  word.flag("--engine", one_of(flags.engine, {"local", "parallel", "slurm"}),
+            "where to run the seeds: on this machine, with GNU Parallel, or with Slurm");
+  word.flag(
+      "--shards N", within(flags.shards, 1, 10'000),
+      "with --engine: split the seeds into N campaigns; --minutes and --stop-at apply to each");
+  word.flag("--sshlogin HOSTS", flags.hosts,
+            "with --engine parallel: hosts in GNU Parallel's syntax, as in 8/n1,n2");
+  word.flag("--sshloginfile FILE", flags.hosts_file,
+            "with --engine parallel: file with one host per line");
+  word.flag("--slurm-option OPTION", flags.slurm_options,
+            "with --engine slurm: pass an option to sbatch; may be repeated");
+  word.flag("--shard-result FILE", flags.shard_result, "").hidden = true;
 }
 
 }  // namespace
@@ -400,6 +369,7 @@ Word fuzz_word() {
             "Fuzz a protocol with randomly generated scenarios. Exit 1 if an invariant is "
             "violated, or a run crashes or hangs. Exit 2 if nothing was judged.");
   auto& flags = word.keep<FuzzFlags>();
+  word.given = &flags.given;
   command_line::Value protocol = one_of(flags.protocol, attacked);
   protocol.take = [&flags, take_name = protocol.take](const std::string& text) {
     if (!names_program(text)) return take_name(text);
@@ -412,7 +382,12 @@ Word fuzz_word() {
       "inclusive range of seeds; A.. continues until the time limit (default: new random seeds)");
   word.flag("--minutes N", within(flags.minutes, 0.01, 100'000.0),
             "time limit (default: 1, unless --seeds has an upper end)");
-  word.flag("--jobs N", within(flags.jobs, 1, 1024), "number of worker processes");
+  word.flag("--jobs N", within(flags.jobs, 1, 1024),
+            "number of worker processes; with --engine parallel, per host, and one per core unless "
+            "set; with --engine slurm, per task");
+  word.flag("--corpus FOLDER", flags.corpus,
+            "keep findings and the runs that reached new states in FOLDER/<protocol>/; replay them "
+            "first, and continue from them");
   word.flag("--from FILE", flags.from, "generate variations of this scenario");
   word.flag("--set PATH=VALUE", flags.settings,
             "fix a value in every scenario, as in --set nodes=3; may be repeated");
@@ -435,10 +410,11 @@ Word fuzz_word() {
             "seconds without progress until a run counts as hung");
   word.flag("--print SEED", flags.print,
             "print the scenario generated from this seed without running it");
-  word.flag("--no-write", flags.no_write, "do not save failing scenarios");
+  word.flag("--no-write", flags.no_write, "do not save failing scenarios or change the corpus");
   word.flag("--strict", flags.strict, "exit 2 if a declared check was never judged");
   word.flag("--junit FILE", flags.junit, "also write a JUnit XML report");
   word.flag("--json", flags.json, "print only one JSON object");
+  add_distribution_flags(word, flags);
   // For tests: the run of this seed aborts, or never ends.
   word.flag("--dies-at SEED", flags.dies, "").hidden = true;
   word.flag("--hangs-at SEED", flags.hangs, "").hidden = true;

@@ -65,6 +65,15 @@ void NeverSeen::add(const Json& seen) {
   }
 }
 
+Json NeverSeen::seen() const {
+  Json lists = Json::object();
+  for (const std::string& entry : seen_) {
+    const std::size_t space = entry.find(' ');
+    lists[entry.substr(0, space)].push_back(entry.substr(space + 1));
+  }
+  return lists;
+}
+
 Json NeverSeen::json(const Protocol& protocol) const {
   Json lists = Json::object();
   const auto list = [&](const std::string& kind, std::vector<std::string> names) {

@@ -16,6 +16,8 @@ class NeverSeen {
   [[nodiscard]] static Json seen_in(const Scenario& scenario, const Outcome& outcome,
                                     const hosted::SeenEvents& events);
   void add(const Json& seen);
+  // All that was added, in the same form.
+  [[nodiscard]] Json seen() const;
 
   // Lists of names by kind. Only a hosted protocol has "messages", "timers" and "requests".
   [[nodiscard]] Json json(const Protocol& protocol) const;

@@ -5,7 +5,8 @@
 
 #include <filesystem>
 
-#include "sim/program/fuzz/junit.hpp"
+#include "sim/program/fuzz/corpus.hpp"
+#include "sim/program/results/junit.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/registry.hpp"
 
@@ -13,6 +14,7 @@ namespace lockstep::sim {
 
 std::string why_undecided(const CampaignResult& result) {
   if (result.findings > 0 || result.interrupted) return {};
+  if (!result.incomplete.empty()) return result.incomplete;
   if (result.timed_out > 0)
     return fmt::format("timed out: {} runs; raise --patience", result.timed_out);
   if (result.runs == 0) return "no run was started; raise --minutes or --stop-at";
@@ -38,6 +40,7 @@ Json CampaignSummary::json() const {
                       {"wall_seconds", finding.wall_seconds},
                       {"file", file},
                       {"again", again}});
+    if (!finding.stored_file.empty()) firsts.back()["replayed"] = finding.stored_file;
   }
   Json kinds = Json::object();
   for (const auto& [fingerprint, times] : findings.times) kinds[fingerprint] = times;
@@ -68,6 +71,9 @@ Json CampaignSummary::json() const {
            {"ignored", plan.settings.ignored},
            {"interrupted", result.interrupted}};
   if (const std::string why = why_undecided(result); !why.empty()) out["reason"] = why;
+  if (plan.corpus != nullptr) out["corpus"] = plan.corpus->json();
+  if (!result.shards.empty()) out["shards"] = result.shards;
+  if (!result.incomplete.empty()) out["incomplete"] = result.incomplete;
   if (findings.lowest_seed) out["lowest_seed_found"] = *findings.lowest_seed;
   return out;
 }
@@ -86,6 +92,13 @@ std::string CampaignSummary::text() const {
       "{} run twice\n",
       plan.protocol, result.runs, wall, static_cast<double>(result.runs) / wall,
       result.simulated_seconds / wall, result.messages / wall, result.twice);
+  if (!result.shards.empty()) {
+    out += "seeds of the shards:";
+    for (const auto& [first, last] : result.shards) out += fmt::format(" {}..{}", first, last);
+    out += "\n";
+  }
+  if (result.findings > 0 && !result.incomplete.empty()) out += result.incomplete + "\n";
+  if (plan.corpus != nullptr) out += plan.corpus->text();
   for (const std::string& warning : result.warnings) out += "warning: " + warning + "\n";
   if (!settings.empty()) out += fmt::format("settings: {}\n", fmt::join(settings, ", "));
   if (result.findings == 0) out += result.never_seen.text(protocol_named(plan.protocol));
@@ -107,14 +120,9 @@ void CampaignSummary::write_junit_report(const std::string& path) const {
   std::vector<JUnitCase> cases{whole};
   for (const auto& [finding, file, again] : findings.firsts) {
     cases.push_back({finding.end.fingerprint, failure, finding.end.text,
-                     fmt::format("seed {}: {}\nagain: {}", finding.seed, finding.end.text, again)});
+                     fmt::format("{}: {}\nagain: {}", finding.origin(), finding.end.text, again)});
   }
-  for (const auto& [name, check] : result.checks.entries()) {
-    if (check.judged > 0) continue;
-    cases.push_back({name, skipped,
-                     check.waived ? "the rule is ignored"
-                                  : not_checked_text({name}, check.reason, check.remedy)});
-  }
+  add_unjudged_checks(result.checks, "", cases);
   write_junit(path, "fuzz " + plan.protocol, cases);
 }
 

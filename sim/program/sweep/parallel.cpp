@@ -15,15 +15,15 @@ void require_gnu_parallel() {
   set_up(Prerequisite::packages, "parallel");
   if (!is_in_path("parallel"))
     throw EngineError(
-        "--engine parallel: GNU Parallel is not installed here; install Debian's package "
+        "--engine parallel: GNU Parallel is not installed here; install the package "
         "'parallel', or omit --engine");
   if (!run_tool({"parallel", "--version"}).out.starts_with("GNU parallel"))
     throw EngineError(
         "--engine parallel: the 'parallel' found first in PATH is not GNU Parallel (moreutils has "
-        "another one); install Debian's package 'parallel'");
+        "another one); install the package 'parallel'");
 }
 
-std::vector<std::string> parallel_words(const EngineTask& task) {
+std::vector<std::string> parallel_words(const EngineTask& task, const ShardedWork& work) {
   // --plain: neither a profile nor $PARALLEL of whoever calls changes what runs. The shell is the
   // one shell_word() writes for: without its name, the account's here and there, which may be
   // another one, or none where nobody logged in.
@@ -38,20 +38,19 @@ std::vector<std::string> parallel_words(const EngineTask& task) {
   // A host that cannot be reached leaves its shards to the others.
   if (!task.hosts_file.empty() || !task.hosts.empty())
     words.insert(words.end(), {"--retries", "2"});
-  words.push_back(fmt::format("{} sweep {} --shard {{}}/{} --jobs 1", shell_word(own_path()),
-                              shell_word(task.sweep), task.shards->plan().shards));
+  words.push_back(work.command("{}", 1));
   return words;
 }
 
 }  // namespace
 
-EngineAnswer perform_by_parallel(const EngineTask& task) {
+EngineAnswer perform_by_parallel(const EngineTask& task, const ShardedWork& work) {
   require_gnu_parallel();
   std::string numbers;
   for (const std::uint64_t shard : task.missing) numbers += std::to_string(shard) + "\n";
   const NotesInterrupts notes;
   const ScratchFile input(numbers);
-  Child parallel(parallel_words(task), {.in = input.descriptor()});
+  Child parallel(parallel_words(task, work), {.in = input.descriptor()});
   while (!parallel.ended()) {
     if (NotesInterrupts::came()) {
       parallel.send(SIGTERM);  // starts nothing any more
@@ -60,7 +59,7 @@ EngineAnswer perform_by_parallel(const EngineTask& task) {
       return {true, ""};
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
-    if (task.done) task.done(task.shards->count_files());
+    if (task.done) task.done(work.count_results());
   }
   return {NotesInterrupts::came(), ""};
 }

@@ -22,11 +22,11 @@ constexpr int looks_between_questions = 5;  // the controller has others to answ
 // A shared folder may show a file some time after it was written elsewhere.
 constexpr int looks_for_latecomers = 25;
 
-fs::path job_file(const SweepShards& shards) { return shards.folder() / "slurm.job"; }
+fs::path job_file(const fs::path& folder) { return folder / "slurm.job"; }
 
-std::string kept_job(const SweepShards& shards) {
+std::string kept_job(const fs::path& folder) {
   std::string job;
-  std::ifstream(job_file(shards)) >> job;
+  std::ifstream(job_file(folder)) >> job;
   return job;
 }
 
@@ -53,17 +53,16 @@ std::string doubled_percent(const std::string& path) {
   return text;
 }
 
-std::string submit(const EngineTask& task) {
-  require_writable(task.shards->log_folder());
+std::string submit(const EngineTask& task, const ShardedWork& work) {
+  require_writable(work.log_folder);
   std::vector<std::string> words{
-      "sbatch", "--parsable", "--job-name=lockstep-sweep", "--array=" + ranges_text(task.missing),
-      "--output=" + doubled_percent(task.shards->log_folder().string()) + "/%a.txt"};
+      "sbatch", "--parsable", "--job-name=lockstep-" + work.name,
+      "--array=" + ranges_text(task.missing),
+      "--output=" + doubled_percent(work.log_folder.string()) + "/%a.txt"};
   if (task.jobs) words.push_back(fmt::format("--cpus-per-task={}", *task.jobs));
   words.insert(words.end(), task.slurm_options.begin(), task.slurm_options.end());
   const std::string script =
-      fmt::format("#!/bin/sh\nexec {} sweep {} --shard \"$SLURM_ARRAY_TASK_ID/{}\" --jobs {}\n",
-                  shell_word(own_path()), shell_word(task.sweep), task.shards->plan().shards,
-                  task.jobs.value_or(1));
+      "#!/bin/sh\nexec " + work.command(R"("$SLURM_ARRAY_TASK_ID")", task.jobs.value_or(1)) + "\n";
   const Finished said = run_tool(words, script);
   const std::string job = first_line(said.out).substr(0, said.out.find(';'));
   if (said.end != End{} || job.empty())
@@ -71,18 +70,19 @@ std::string submit(const EngineTask& task) {
         fmt::format("--engine slurm: sbatch refused: {}; check that slurmctld responds (sinfo), "
                     "and check its MaxArraySize (--shards lowers the number of tasks)",
                     first_line(said.err)));
-  write_whole(job_file(*task.shards), job + "\n");
+  write_whole(job_file(work.folder), job + "\n");
   return job;
 }
 
-bool interrupted_while_waiting(const EngineTask& task, const std::string& job) {
+bool interrupted_while_waiting(const EngineTask& task, const ShardedWork& work,
+                               const std::string& job) {
   int look = 0, late = 0;
   for (;; ++look) {
     std::this_thread::sleep_for(between_looks);
-    const std::uint64_t files = task.shards->count_files();
+    const std::uint64_t files = work.count_results();
     if (task.done) task.done(files);
     if (NotesInterrupts::came()) return true;
-    if (files >= task.shards->plan().shards) return false;
+    if (files >= work.shards) return false;
     if (late == 0 && look % looks_between_questions != 0) continue;
     if (late > 0) {
       if (++late > looks_for_latecomers) return false;
@@ -90,37 +90,35 @@ bool interrupted_while_waiting(const EngineTask& task, const std::string& job) {
     }
     const auto states = states_of(job);
     if (!states || !states->empty()) continue;
-    const ShardSurvey found = task.shards->survey();
-    if (found.missing.size() == found.failed.size()) return false;
+    if (work.is_settled && work.is_settled()) return false;
     late = 1;
   }
 }
 
 }  // namespace
 
-EngineAnswer perform_by_slurm(const EngineTask& task) {
+EngineAnswer perform_by_slurm(const EngineTask& task, const ShardedWork& work) {
   if (!is_in_path("sbatch"))
     throw EngineError(
         "--engine slurm: sbatch is not installed here; install Debian's package 'slurm-client' on "
         "a host of the cluster ('slurm-wlm' to set up a cluster), or omit --engine");
   const NotesInterrupts notes;
-  std::string job = kept_job(*task.shards);
+  std::string job = kept_job(work.folder);
   const auto states = job.empty() ? std::nullopt : states_of(job);
-  if (!states || states->empty()) job = submit(task);
+  if (!states || states->empty()) job = submit(task, work);
   if (!task.wait) return {false, "slurm job " + job};
   if (task.say)
-    task.say(
-        fmt::format("waiting for slurm job {}, {} shards; Ctrl-C cancels the job (use --no-wait to "
-                    "submit without waiting)",
-                    job, task.missing.size()));
-  const bool interrupted = interrupted_while_waiting(task, job);
+    task.say(fmt::format("waiting for slurm job {}, {} shards; Ctrl-C cancels the job{}", job,
+                         task.missing.size(),
+                         work.resumable ? " (use --no-wait to submit without waiting)" : ""));
+  const bool interrupted = interrupted_while_waiting(task, work, job);
   if (interrupted) (void)run_tool({"scancel", job});
-  fs::remove(job_file(*task.shards));
+  fs::remove(job_file(work.folder));
   return {interrupted, ""};
 }
 
 std::string slurm_job_text(const SweepShards& shards) {
-  const std::string job = kept_job(shards);
+  const std::string job = kept_job(shards.folder());
   if (job.empty()) return "";
   const auto states = is_in_path("squeue") ? states_of(job) : std::nullopt;
   if (!states) return fmt::format("slurm job {}: squeue reports no status", job);

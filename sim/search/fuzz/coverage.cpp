@@ -39,6 +39,24 @@ void Coverage::add(const std::vector<Struck>& struck, const std::vector<std::str
   for (const std::string& witness : witnesses) ++witnesses_[witness];
 }
 
+Json Coverage::counts() const {
+  Json faults = Json::array(), witnesses = Json::object();
+  for (const auto& [met, times] : met_)
+    faults.push_back(Json::array({std::get<0>(met), std::get<1>(met), std::get<2>(met), times}));
+  for (const auto& [witness, runs] : witnesses_) witnesses[witness] = runs;
+  return {{"runs", runs_}, {"faults", faults}, {"witnesses", witnesses}};
+}
+
+void Coverage::add_counts(const Json& counts) {
+  runs_ += counts.at("runs").get<std::uint64_t>();
+  for (const Json& met : counts.at("faults")) {
+    met_[{met[0].get<std::string>(), met[1].get<std::string>(), met[2].get<std::string>()}] +=
+        met[3].get<std::uint64_t>();
+  }
+  for (const auto& [witness, runs] : counts.at("witnesses").items())
+    witnesses_[witness] += runs.get<std::uint64_t>();
+}
+
 // Of an empty role or phase: all of them.
 std::uint64_t Coverage::count(std::string_view kind, std::string_view role,
                               std::string_view phase) const {

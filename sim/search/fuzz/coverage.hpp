@@ -19,6 +19,9 @@ class Coverage {
   explicit Coverage(std::string protocol) : protocol_(std::move(protocol)) {}
 
   void add(const std::vector<Struck>& struck, const std::vector<std::string>& witnesses);
+  // All counts, for add_counts() in another process.
+  [[nodiscard]] Json counts() const;
+  void add_counts(const Json& counts);
 
   // For people: kinds of faults down, roles and phases across, then witnesses, then what was never
   // reached.

@@ -12,7 +12,6 @@
 namespace lockstep::sim {
 namespace {
 
-// Each entry names one way in which a scenario exceeds the declaration.
 using Excesses = std::set<std::string>;
 
 bool tolerates(const Attacks& attacks, std::string_view fault) {
@@ -42,7 +41,9 @@ void add_undeclared_values(const Json& values, const std::vector<hosted::Field>&
   }
 }
 
-Excesses excesses_of(const Json& scenario, const Protocol& protocol) {
+}  // namespace
+
+Excesses beyond_declaration(const Json& scenario, const Protocol& protocol) {
   Excesses excesses;
   add_undeclared_faults(scenario, *protocol.attacks, excesses);
   if (protocol.format.definition == nullptr) return excesses;
@@ -58,8 +59,6 @@ Excesses excesses_of(const Json& scenario, const Protocol& protocol) {
   return excesses;
 }
 
-}  // namespace
-
 void keep_declared(Candidates& candidates, const Json& original) {
   if (candidates.empty()) return;
   const Protocol* protocol = nullptr;
@@ -69,9 +68,9 @@ void keep_declared(Candidates& candidates, const Json& original) {
     return;  // simpler() is also asked about invalid scenarios, which name no protocol to respect
   }
   if (!protocol->attacks) return;
-  const Excesses before = excesses_of(original, *protocol);
+  const Excesses before = beyond_declaration(original, *protocol);
   std::erase_if(candidates, [&](const Json& candidate) {
-    const Excesses after = excesses_of(candidate, *protocol);
+    const Excesses after = beyond_declaration(candidate, *protocol);
     return !std::includes(before.begin(), before.end(), after.begin(), after.end());
   });
 }

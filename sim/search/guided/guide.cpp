@@ -9,9 +9,8 @@ namespace lockstep::sim::guided {
 namespace {
 
 constexpr std::size_t max_situations = 20'000;
-constexpr std::size_t max_scenario_bytes = 8192;  // continuing a scenario makes it longer
-constexpr std::uint64_t warm_up = 128;            // seeds; until then, fresh runs find bugs sooner
-constexpr std::uint64_t wear_of_reaching = 4;     // continuing counts 1
+constexpr std::uint64_t warm_up = 128;         // seeds; until then, fresh runs find bugs sooner
+constexpr std::uint64_t wear_of_reaching = 4;  // continuing counts 1
 constexpr std::uint64_t min_lag = 8, max_lag = 2048;
 
 }  // namespace
@@ -33,6 +32,12 @@ void Guide::add(const Recipe& recipe, Feedback feedback) {
   recent_.push_back({recipe.method, recipe.pace, recipe.branch.at, std::move(feedback)});
 }
 
+void Guide::resume(Duration pace, Feedback feedback) {
+  check(issued_ == 0, "earlier campaigns come before the first recipe");
+  resumed_ = true;
+  learn({Recipe::Method::dense, pace, {}, std::move(feedback)});
+}
+
 Recipe Guide::next(std::uint64_t seed) {
   check(ready(), "a recipe waits for the results that it depends on");
   for (; learnt_ < results_needed(); ++learnt_) {
@@ -45,14 +50,15 @@ Recipe Guide::next(std::uint64_t seed) {
   Recipe recipe{.seed = seed, .method = Recipe::Method::dense, .traits = traits_};
   recipe.pace = draw_pace(dice);
   recipe.timeout = draw_timeout(dice);
-  if (issued_ > warm_up && !situations_.empty() && dice.one_in(4)) {
+  if ((resumed_ || issued_ > warm_up) && !situations_.empty() && dice.one_in(4)) {
     Situation& rare = draw_rare_situation(dice);
     ++rare.wear;
     recipe.method = Recipe::Method::continued;
     recipe.parent = *rare.scenario;
     recipe.pace = rare.pace;
     recipe.branch = rare.moment;
-  } else if (learnt_ > 0 && strategies_.has(Strategy::epochs) && dice.below(6) < epochs_in_six_) {
+  } else if ((resumed_ || learnt_ > 0) && strategies_.has(Strategy::epochs) &&
+             dice.below(6) < epochs_in_six_) {
     recipe.method = Recipe::Method::epochs;
   }
   return recipe;
@@ -66,9 +72,7 @@ void Guide::learn(Result result) {
     if (timeout <= fuzzing_.timescale * 8 && strategies_.has(Strategy::timers))
       ++timeouts_[timeout];
   }
-  if (!strategies_.has(Strategy::feedback) || feedback.scenario.empty() ||
-      feedback.scenario.size() > max_scenario_bytes)
-    return;
+  if (!strategies_.has(Strategy::feedback) || !feedback.can_be_continued()) return;
   const auto scenario = std::make_shared<const std::string>(std::move(feedback.scenario));
   const bool is_continued = result.method == Recipe::Method::continued;
   for (const auto& [hash, moment] : feedback.observation.situations) {

@@ -23,12 +23,20 @@ struct Feedback {
   std::uint64_t steps = 0;
   std::string scenario = {};  // empty if the run cannot be continued
   Observation observation = {};
+
+  // Continuing a scenario makes it longer.
+  [[nodiscard]] bool can_be_continued() const {
+    return !scenario.empty() && scenario.size() <= 8192;
+  }
 };
 
 class Guide {
  public:
   Guide(const hosted::Description& description, Strategies strategies);
 
+  // Learns from a run of an earlier campaign, and ends the warm-up. REQUIRES: no call of next()
+  // yet.
+  void resume(Duration pace, Feedback feedback);
   // False while the next recipe depends on a result that is missing.
   [[nodiscard]] bool ready() const;
   // REQUIRES: ready().
@@ -71,6 +79,7 @@ class Guide {
   std::uint32_t epochs_in_six_;  // of the fresh dense runs
   Strategies strategies_;
   std::uint64_t issued_ = 0, learnt_ = 0;
+  bool resumed_ = false;
   std::deque<Result> recent_;  // added, but too new to be used
   std::vector<Situation> situations_;
   std::map<std::uint64_t, std::size_t> index_;  // of situations_, by hash

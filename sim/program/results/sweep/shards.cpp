@@ -22,13 +22,6 @@ constexpr const char* shards_name = "shards";
 constexpr const char* plan_name = "plan.json";
 constexpr const char* remedy = "delete the sweep's folder, and start the sweep again";
 
-// Hosts that share the folder may have processes of the same number.
-std::string writer_mark() {
-  char host[256] = "";
-  gethostname(host, sizeof host - 1);
-  return fmt::format(".{}-{}", host, getpid());
-}
-
 std::optional<std::string> text_of(const fs::path& path) {
   std::ifstream file(path, std::ios::binary);
   std::ostringstream text;

@@ -1,4 +1,4 @@
-#include "sim/program/fuzz/junit.hpp"
+#include "sim/program/results/junit.hpp"
 
 #include <fmt/core.h>
 
@@ -35,6 +35,16 @@ std::string result_element(const JUnitCase& test) {
 }
 
 }  // namespace
+
+void add_unjudged_checks(const CheckList& checks, const std::string& prefix,
+                         std::vector<JUnitCase>& cases) {
+  for (const auto& [name, check] : checks.entries()) {
+    if (check.judged > 0) continue;
+    cases.push_back({prefix + name, JUnitCase::Result::skipped,
+                     check.waived ? "the rule is ignored"
+                                  : not_checked_text({name}, check.reason, check.remedy)});
+  }
+}
 
 void write_junit(const std::filesystem::path& path, const std::string& suite,
                  const std::vector<JUnitCase>& cases) {

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/world/check_list.hpp"
+
 namespace lockstep::sim {
 
 struct JUnitCase {
@@ -15,6 +17,10 @@ struct JUnitCase {
   std::string message = {}, details = {};
   double seconds = 0;
 };
+
+// Adds a skipped test case for each check that was never judged.
+void add_unjudged_checks(const CheckList& checks, const std::string& prefix,
+                         std::vector<JUnitCase>& cases);
 
 // Creates the file's folder if necessary. Throws OutputError.
 void write_junit(const std::filesystem::path& path, const std::string& suite,

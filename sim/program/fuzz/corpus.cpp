@@ -1,0 +1,259 @@
+#include "sim/program/fuzz/corpus.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <system_error>
+#include <tuple>
+#include <utility>
+
+#include "core/base/digest.hpp"
+#include "sim/program/common/whole_files.hpp"
+#include "sim/program/fuzz/stored_scenario.hpp"
+#include "sim/program/results/results.hpp"
+#include "sim/search/fuzz/pretty.hpp"
+#include "sim/world/trace/json_text.hpp"
+
+namespace lockstep::sim {
+namespace fs = std::filesystem;
+namespace {
+
+constexpr std::size_t kept_findings_per_kind = 3, max_kept_findings = 100;
+
+std::string hex_hash(const std::string& text, std::size_t digits) {
+  Digest digest;
+  digest.bytes(text);
+  return fmt::format("{:016x}", digest.value()).substr(0, digits);
+}
+
+// The path of the protocol is left out, because it differs between checkouts.
+std::string content_name(Json content) {
+  if (content.is_object()) content.erase("protocol");
+  return hex_hash(json_text(content), 12);
+}
+
+// "one_leader-3fa2".
+std::string kind_name(const RunEnd& end) {
+  std::string rule = end.rule.substr(0, 40);
+  for (char& c : rule) {
+    const auto byte = static_cast<unsigned char>(c);
+    c = std::isalnum(byte) != 0 ? static_cast<char>(std::tolower(byte)) : '_';
+  }
+  return rule + "-" + hex_hash(end.fingerprint, 4);
+}
+
+// A campaign must not continue the runs of one that had other options.
+std::string runs_folder_name(const CampaignPlan& plan) {
+  if (plan.settings.overrides.empty() && plan.strategies.without.empty() &&
+      plan.budget == Budget::majority)
+    return "runs";
+  const Json options = Json::array(
+      {Json(plan.settings.overrides), Json(plan.strategies.without), plan.budget == Budget::none});
+  return "runs-" + hex_hash(json_text(options), 8);
+}
+
+std::set<fs::path> corpus_files(const fs::path& folder, const char* extension) {
+  std::set<fs::path> files;
+  std::error_code error;
+  for (fs::directory_iterator it(folder, error), end; !error && it != end; it.increment(error)) {
+    if (it->path().extension() == extension) files.insert(it->path());
+  }
+  if (error && error != std::errc::no_such_file_or_directory) {
+    throw OutputError(fmt::format("{}: cannot read this folder: {}; choose another with --corpus",
+                                  folder.string(), error.message()));
+  }
+  return files;
+}
+
+void make_corpus_folder(const fs::path& folder) {
+  try {
+    require_writable(folder);
+  } catch (const OutputError&) {
+    throw OutputError(folder.string() +
+                      ": cannot write into this folder; choose another with --corpus");
+  }
+}
+
+void delete_corpus_file(const std::string& file) {
+  std::error_code error;
+  fs::remove(file, error);
+  if (error)
+    throw OutputError(file + ": cannot delete: " + error.message() + "; check its permissions");
+}
+
+}  // namespace
+
+Corpus::Corpus(const fs::path& folder, const CampaignPlan& plan, bool writes)
+    : plan_(plan),
+      folder_(folder / plan.protocol),
+      findings_folder_(folder_ / "findings"),
+      runs_folder_(folder_ / runs_folder_name(plan)),
+      writes_(writes) {
+  if (writes) make_corpus_folder(folder_);
+  if (plan.part != CampaignPlan::Part::seeds) {
+    for (const fs::path& file : corpus_files(findings_folder_, ".json")) load_finding(file);
+  }
+  if (!is_guided(plan)) return;
+  for (const fs::path& file : corpus_files(runs_folder_, ".run")) load_run(file);
+}
+
+void Corpus::load_finding(const fs::path& file) {
+  FindingFile& known = finding_files_[file];
+  try {
+    const Json stored = Document::load(file).json();
+    const std::string stem = file.stem(), suffix = "-" + content_name(stored);
+    if (stem.ends_with(suffix)) known.kind = stem.substr(0, stem.size() - suffix.size());
+    known.bytes = json_text(stored).size();
+    findings_.push_back({file, restored_scenario(stored, plan_, file)});
+  } catch (const ScenarioError& error) {
+    warnings_.push_back(fmt::format(
+        "warning: a stored finding was not replayed; update or delete it: {}", error.what()));
+  }
+}
+
+// Only an unchanged file is certain to have the form that the generator can continue.
+void Corpus::load_run(const fs::path& file) {
+  run_files_.insert(file);
+  try {
+    const Json stored = Document::load(file).json();
+    if (file.stem() == content_name(stored) && stored.value("format", 0) == 1) {
+      runs_.push_back({file, restored_scenario(stored.at("scenario"), plan_, file),
+                       Duration(stored.at("pace_ns").get<std::int64_t>())});
+    } else {
+      ++unusable_runs_;
+    }
+  } catch (const ScenarioError&) {
+    ++unusable_runs_;  // the summary has the number, and new runs take their place
+  }
+}
+
+void Corpus::replayed_finding(const CorpusEntry& finding, const RunEnd& end) {
+  ++replayed_findings_;
+  if (end.finding()) ++failed_findings_;
+  if (end.kind == RunEnd::Kind::undecided) ++undecided_findings_;
+  finding_files_.at(finding.file).state =
+      end.finding() ? FindingFile::State::fails : FindingFile::State::passes;
+}
+
+void Corpus::replayed_run(const CorpusEntry& run, std::vector<std::uint64_t> states) {
+  ++replayed_runs_;
+  if (states.empty()) {
+    ++failed_runs_;
+    return;
+  }
+  cover_.add({run.scenario.dump(), run.pace, std::move(states), run.file});
+  known_states_ = cover_.states();
+}
+
+void Corpus::add(const Finding& finding) {
+  if (!writes_ || finding_files_.contains(finding.stored_file)) return;
+  const std::string kind = kind_name(finding.end);
+  std::size_t failing = 0, alike = 0;
+  for (const auto& [file, known] : finding_files_) {
+    if (known.state != FindingFile::State::fails) continue;
+    ++failing;
+    if (known.kind == kind) ++alike;
+  }
+  if (alike >= kept_findings_per_kind || failing >= max_kept_findings) return;
+  Json scenario = scenario_of(plan_, finding);
+  if (scenario.is_null()) return;
+  try {
+    scenario = Json::parse(json_text(stored_scenario(scenario, plan_, findings_folder_)));
+  } catch (const ScenarioError&) {
+    return;  // the campaign reports this error as the finding, and there is nothing to replay
+  }
+  const fs::path file = findings_folder_ / (kind + "-" + content_name(scenario) + ".json");
+  write(file, pretty(scenario));
+  finding_files_[file] = {FindingFile::State::fails, kind, scenario.dump().size()};
+}
+
+std::vector<guided::CoveringRun> Corpus::new_runs() {
+  cover_.reduce();
+  std::vector<guided::CoveringRun> runs = cover_.runs();
+  std::erase_if(runs, [](const guided::CoveringRun& run) { return !run.file.empty(); });
+  return runs;
+}
+
+void Corpus::write(const fs::path& file, const std::string& content) const {
+  make_corpus_folder(file.parent_path());
+  write_whole(file, content, writer_mark());
+}
+
+void Corpus::save() {
+  if (!writes_) return;
+  if (replayed_findings_ == findings_.size()) prune_findings();
+  if (replayed_runs_ == runs_.size()) save_runs();
+}
+
+// Findings that pass now stay as regression tests, until others need their place.
+void Corpus::prune_findings() {
+  std::vector<std::tuple<FindingFile::State, std::size_t, std::string>> ranked;
+  for (const auto& [file, known] : finding_files_) {
+    if (!known.kind.empty()) ranked.emplace_back(known.state, known.bytes, file);
+  }
+  std::sort(ranked.begin(), ranked.end());
+  std::map<std::string, std::size_t> alike;
+  std::size_t kept = 0;
+  for (const auto& [state, bytes, file] : ranked) {
+    const bool is_spare = ++alike[finding_files_.at(file).kind] > kept_findings_per_kind;
+    if (!is_spare && ++kept <= max_kept_findings) continue;
+    delete_corpus_file(file);
+    finding_files_.erase(file);
+  }
+}
+
+void Corpus::save_runs() {
+  std::set<std::string> needed;
+  for (const guided::CoveringRun& run : new_runs()) {
+    Json scenario = stored_scenario(Json::parse(run.scenario), plan_, runs_folder_);
+    scenario.erase("protocol");
+    const Json stored{{"format", 1}, {"pace_ns", run.pace.ns()}, {"scenario", scenario}};
+    const fs::path file = runs_folder_ / (content_name(stored) + ".run");
+    write(file, stored.dump() + "\n");
+    needed.insert(file);
+    run_files_.insert(file);
+  }
+  // A broken protocol reaches few states. The runs will be useful again after the fix.
+  if (failed_runs_ > 0 && run_files_.size() <= guided::StateCover::max_runs) return;
+  for (const guided::CoveringRun& run : cover_.runs()) {
+    if (!run.file.empty()) needed.insert(run.file);
+  }
+  for (const std::string& file : run_files_) {
+    if (!needed.contains(file)) delete_corpus_file(file);
+  }
+  run_files_ = std::move(needed);
+}
+
+std::string Corpus::text() const {
+  std::string text = fmt::format("corpus {}: {} findings replayed, {} still fail", folder_.string(),
+                                 replayed_findings_, failed_findings_);
+  if (undecided_findings_ > 0) text += fmt::format(", {} undecided", undecided_findings_);
+  text += fmt::format(", {} stored\n", finding_files_.size());
+  if (is_guided(plan_)) {
+    text += fmt::format("corpus {}: {} runs replayed", folder_.string(), replayed_runs_);
+    if (unusable_runs_ > 0) text += fmt::format(", {} no longer usable", unusable_runs_);
+    text += fmt::format(", {} stored; {} states, {} of them new\n", run_files_.size(),
+                        cover_.states(), cover_.states() - known_states_);
+  }
+  for (const std::string& warning : warnings_) text += warning + "\n";
+  return text;
+}
+
+Json Corpus::json() const {
+  return {
+      {"folder", folder_.string()},
+      {"findings",
+       {{"replayed", replayed_findings_},
+        {"failed", failed_findings_},
+        {"undecided", undecided_findings_},
+        {"unusable", warnings_.size()},
+        {"stored", finding_files_.size()}}},
+      {"runs",
+       {{"replayed", replayed_runs_}, {"unusable", unusable_runs_}, {"stored", run_files_.size()}}},
+      {"states", cover_.states()},
+      {"new_states", cover_.states() - known_states_},
+      {"warnings", warnings_}};
+}
+
+}  // namespace lockstep::sim

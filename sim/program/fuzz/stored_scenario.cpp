@@ -1,0 +1,152 @@
+#include "sim/program/fuzz/stored_scenario.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "sim/scenario/parse.hpp"
+#include "sim/scenario/protocol_description.hpp"
+#include "sim/scenario/read_files.hpp"
+#include "sim/search/fuzz/anchor.hpp"
+#include "sim/search/fuzz/shrink_limits.hpp"
+#include "sim/world/random_faults/draw_treason.hpp"
+#include "sim/world/random_faults/owed.hpp"
+#include "sim/world/registry.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+constexpr const char* corpus_source = "Stored by lockstep fuzz --corpus";
+
+std::string excess_entry(const std::string& excess) { return " [exceeds: " + excess + "]"; }
+
+std::set<std::string> exceeded_assumptions(const Json& json, const Scenario& scenario) {
+  const Protocol& protocol = protocol_named(scenario.protocol);
+  if (protocol.format.definition == nullptr) return {};
+  std::set<std::string> excesses = beyond_declaration(json, protocol);
+  const hosted::Fuzzing& fuzzing = protocol.format.definition->description().fuzzing;
+  const auto tolerates = [&](const char* fault) {
+    return find_kind(*protocol.attacks, fault) != nullptr;
+  };
+  if (scenario.nodes > fuzzing.max_nodes)
+    excesses.insert(std::to_string(scenario.nodes) + " nodes");
+  if (!tolerates("lose") && json.contains(pointer_to("network.loss"))) excesses.insert("lose");
+  if (!tolerates("duplicate") && json.contains(pointer_to("network.duplicate")))
+    excesses.insert("duplicate");
+  if (!tolerates("delay") &&
+      longest_message(scenario, true) > std::max(fuzzing.timescale, fuzzing.latency))
+    excesses.insert("slow links");
+  if (traitors_in(scenario).size() > tolerated_traitors(protocol.format, scenario.nodes))
+    excesses.insert("too many traitors");
+  return excesses;
+}
+
+// A liveness deadline that is shorter than the protocol promises.
+struct ShortDeadline {
+  std::string key;
+  Duration stored;
+  std::optional<Duration> promised;  // none if the scenario requires no progress
+};
+
+Duration duration_under(const Json& json, const std::string& key) {
+  return parse_duration(json.at(pointer_to(key)).get<std::string>()).value();
+}
+
+std::vector<ShortDeadline> short_deadlines(const Json& json, Scenario scenario) {
+  scenario.workload.stop.reset();  // it moves with the deadline
+  std::vector<ShortDeadline> deadlines;
+  for (const auto& [key, owed] : {std::pair{"expect.recovers_within", &owed_within},
+                                  std::pair{"calm.progress_within", &progress_owed_within}}) {
+    if (!json.contains(pointer_to(key))) continue;
+    const ShortDeadline deadline{key, duration_under(json, key), owed(scenario)};
+    if (!deadline.promised || *deadline.promised > deadline.stored) deadlines.push_back(deadline);
+  }
+  return deadlines;
+}
+
+void relax_deadline(Json& json, const ShortDeadline& deadline) {
+  const Json::json_pointer place = pointer_to(deadline.key);
+  if (!deadline.promised) {
+    json[place.parent_pointer()].erase(place.back());
+    json[place.parent_pointer()].erase("steady");
+    json.erase("until");
+    return;
+  }
+  json[place] = to_text(*deadline.promised);
+  // The clients run up to the deadline, and the liveness rules get the same time after that.
+  const Duration more = *deadline.promised - deadline.stored;
+  for (const auto& [key, times] : {std::pair{"workload.stop", 1}, std::pair{"duration", 2}}) {
+    if (json.contains(pointer_to(key)))
+      json[pointer_to(key)] = to_text(duration_under(json, key) + more * times);
+  }
+}
+
+Scenario parse_without_removed_settings(Json scenario, const ProtocolFormat& format,
+                                        const std::string& file) {
+  try {
+    return parse_scenario(file, scenario.dump());
+  } catch (const ScenarioError&) {
+    if (format.definition == nullptr || !scenario["config"].is_object()) throw;
+  }
+  Json config = Json::object();
+  for (const hosted::Field& setting : format.definition->description().settings) {
+    if (scenario["config"].contains(setting.name))
+      config[setting.name] = scenario["config"][setting.name];
+  }
+  scenario["config"] = std::move(config);
+  return parse_scenario(file, scenario.dump());
+}
+
+}  // namespace
+
+Json stored_scenario(Json scenario, const CampaignPlan& plan, const std::filesystem::path& folder) {
+  const Scenario parsed = parse_scenario(plan.protocol, scenario.dump());
+  std::string source = corpus_source;
+  for (const std::string& excess : exceeded_assumptions(scenario, parsed))
+    source += excess_entry(excess);
+  for (const ShortDeadline& deadline : short_deadlines(scenario, parsed))
+    source += excess_entry(deadline.key);
+  scenario["source"] = source;
+  const auto base = std::filesystem::absolute(folder).lexically_normal();
+  for (const char* key : keys_of_files) {
+    const Json name = scenario.value(pointer_to(key), Json());
+    if (!name.is_string()) continue;
+    const std::filesystem::path path = name.get<std::string>();
+    if (path.is_absolute()) scenario[pointer_to(key)] = path.lexically_relative(base).string();
+  }
+  return scenario;
+}
+
+Json restored_scenario(Json scenario, const CampaignPlan& plan, const std::string& file) {
+  if (!scenario.is_object()) throw ScenarioError(file, {}, "top level", "expected an object");
+  const ProtocolFormat& format = protocol_named(plan.protocol).format;
+  scenario["protocol"] = format.program.empty() ? format.name : format.program;
+  const std::string source = scenario["source"].is_string() ? scenario.value("source", "") : "";
+  const bool is_generated = source.starts_with(corpus_source);
+  scenario.erase("source");
+  if (scenario.contains("expect") && scenario["expect"].is_object()) {
+    for (const char* key : {"violates", "ignore"}) scenario["expect"].erase(key);
+  }
+  const Scenario parsed = is_generated ? parse_without_removed_settings(scenario, format, file)
+                                       : parse_scenario(file, scenario.dump());
+  require_loop(parsed);
+  scenario = anchored(Json::parse(parsed.resolved), file);
+  if (!plan.settings.ignored.empty()) scenario["expect"]["ignore"] = plan.settings.ignored;
+  if (!is_generated) return scenario;
+  const auto is_new = [&](const std::string& excess) {
+    return source.find(excess_entry(excess)) == source.npos;
+  };
+  for (const std::string& excess : exceeded_assumptions(scenario, parsed)) {
+    if (!is_new(excess)) continue;
+    throw ScenarioError(file, {}, "protocol",
+                        "its fuzzer settings no longer allow " + in_quotes(excess));
+  }
+  for (const ShortDeadline& deadline : short_deadlines(scenario, parsed)) {
+    if (is_new(deadline.key)) relax_deadline(scenario, deadline);
+  }
+  (void)parse_scenario(file, scenario.dump());  // a mistake here must not become a finding
+  return scenario;
+}
+
+}  // namespace lockstep::sim
