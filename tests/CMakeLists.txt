@@ -157,9 +157,12 @@ endforeach()
 file(GENERATE OUTPUT parts.txt CONTENT "${layout}")
 lockstep_test(layers quick BUILDS lockstep RUN layers/symbols_test.py ${CMAKE_CURRENT_BINARY_DIR}/parts.txt)
 
-# A program of the releases that defines the list of protocols itself, and links only one.
+# A program of the releases that defines the list of protocols itself, and links only one. It names the archives as a
+# makefile would, and so gets none of the linker options of the target lockstep_sim.
 add_executable(one_protocol EXCLUDE_FROM_ALL released/one_protocol.cpp)
-target_link_libraries(one_protocol PRIVATE lockstep_sim)
+find_package(ZLIB REQUIRED)
+target_link_libraries(one_protocol PRIVATE $<TARGET_FILE:lockstep_sim> lockstep_core ${json} ZLIB::ZLIB ${CMAKE_DL_LIBS})
+add_dependencies(one_protocol lockstep_sim)
 target_compile_options(one_protocol PRIVATE -O0)
 lockstep_test(released.one_protocol default BUILDS one_protocol RUN one_protocol)
 
@@ -186,9 +189,12 @@ lockstep_test(demo default RUN cli/demo_test.py $<TARGET_FILE:lockstep>
               BUILDS lockstep lockstep-run lockstep-run-raft lockstep-run-hosted lockstep-fuzz lockstep-engine)
 simulator_test(fuzz default fuzz/fuzz.py)
 simulator_test(python.fuzz_options default python/fuzz_options_test.py)
+simulator_test(campaigns default python/campaigns_test.py WITH Corpus SeveralFiles Slurm)
+simulator_test(campaigns.parallel default python/campaigns_test.py WITH Parallel PACKAGES parallel)
+simulator_test(python.pytest_plugin default python/pytest_plugin_test.py PACKAGES pytest)
 simulator_test(python.debugger default python/debugger_test.py)
 lockstep_test(python.stepping default RUN python/stepping_test.py)
-simulator_test(python.package default python/package_test.py PACKAGES plot pytest)
+simulator_test(python.package default python/package_test.py BUILDS programs PACKAGES plot)
 simulator_test(python.interpreter default python/interpreter_test.py)
 simulator_test(python.imports default python/imports_test.py)
 lockstep_test(python.types default PACKAGES lint RUN python/types_test.py)

@@ -33,6 +33,7 @@ TEMPLATES = ROOT / "tools" / "new"
 REGISTRY = ROOT / "sim" / "protocols" / "built_in.cpp"
 SCHEMA = ROOT / "scenarios" / "scenario.schema.json"
 SCHEMA_RULE = TEMPLATES / "schema_rule.json"
+WORKFLOW = ".github/workflows/lockstep.yml"
 COLUMNS = 100
 
 KEYWORDS = set("""alignas alignof and and_eq asm auto bitand bitor bool break case catch char class compl concept
@@ -176,7 +177,7 @@ Protocol ring_election_protocol() {
 def templates() -> list[Path]:
     """The files that are copied for a protocol in C++, by their places in the tree."""
     places = (path.relative_to(TEMPLATES) for path in TEMPLATES.rglob("*") if path.is_file() and path != SCHEMA_RULE)
-    return sorted(place for place in places if place.parts[0] not in ("python", "go"))
+    return sorted(place for place in places if place.parts[0] not in ("python", "go", "ci"))
 
 
 # Where protocols are listed, and how one more gets in.
@@ -218,7 +219,8 @@ def for_outside(text: str) -> str:
 
 def make_outside(name: str, folder: Path) -> str:
     if not HEADERS.is_dir():
-        raise Refused("a protocol in C++ needs Lockstep's headers: install the package lockstep-dev, or use --python")
+        raise Refused("a protocol in C++ needs Lockstep's headers, from a checkout or the Debian package lockstep-dev: "
+                      "add --python or --go")
     refuse_bad_name(name, is_outside=True)
     refuse_used_folder(folder)
     configure = "cmake -S . -B build" if INSTALLED else (
@@ -242,6 +244,8 @@ def make_outside(name: str, folder: Path) -> str:
 
 def python_library(folder: Path) -> dict[Path, str]:
     """A copy of the package and its released names, for tests, editors and mypy. It finds its plots at ROOT."""
+    if not PYTHON_LIBRARY.is_dir():  # pip has installed the package
+        return {}
     patterns = ("lockstep/*.py", "lockstep/py.typed", "lockstep/_internal/*.py", "_lockstep_loader.py",
                 "lockstep_machine.py", "lockstep_testing.py")
     files = {folder / path.relative_to(PYTHON_LIBRARY): path.read_text(encoding="utf-8")
@@ -249,20 +253,27 @@ def python_library(folder: Path) -> dict[Path, str]:
     return files | {folder / "lockstep" / "checkout.txt": str(ROOT)}
 
 
+def ci_files(name: str, folder: Path, language: str, ignored: str) -> dict[Path, str]:
+    """The GitHub workflow, and the files that git should ignore."""
+    steps = renamed((TEMPLATES / "ci" / f"{language}_steps.yml").read_text("utf-8"), name)
+    workflow = (TEMPLATES / "ci" / "workflow.yml").read_text("utf-8").replace("      # STEPS OF THE LANGUAGE\n", steps)
+    return {folder / WORKFLOW: workflow, folder / ".gitignore": f"/results/\n{ignored}\n"}
+
+
 def make_python(name: str, folder: Path) -> str:
     texts = {path.name: path.read_text(encoding="utf-8") for path in sorted((TEMPLATES / "python").glob("*.*"))}
     refuse_bad_spelling(name, set(keyword.kwlist), "Python")
     identifiers = {node.id for node in ast.walk(ast.parse(texts["ring_election.py"])) if isinstance(node, ast.Name)}
     taken = (identifiers | set(keyword.kwlist)) - {"RingElection"}
-    modules = {*sys.stdlib_module_names, "lockstep", "lockstep_machine", "lockstep_testing", "pytest"}
+    modules = {*sys.stdlib_module_names, "lockstep", "lockstep_machine", "lockstep_testing", "pytest", "conftest"}
     if name in modules or class_name(name) in taken:
         raise Refused(f"'{name}' means something else in Python or in the template: choose another name")
     refuse_used_folder(folder)
     files = {folder / renamed(file, name): renamed(text, name) for file, text in texts.items()}
-    files |= python_library(folder)
+    files |= python_library(folder) | ci_files(name, folder, "python", "__pycache__/")
     write_all(files)
     scenario = shlex.quote(os.path.relpath(folder / "first.json"))
-    return (f"made {folder}, with the protocol in {name}.py\n"
+    return (f"made {folder}, with the protocol in {name}.py and a GitHub workflow in {WORKFLOW}\n"
             f"test it: pytest {shlex.quote(os.path.relpath(folder))}\nrun it: {COMMAND} run {scenario}\n"
             f"fuzz it: {COMMAND} fuzz {shlex.quote(os.path.relpath(folder / f'{name}.py'))} --strict")
 
@@ -276,10 +287,11 @@ def make_go(name: str, folder: Path) -> str:
              for path in sorted((TEMPLATES / "go").iterdir())}
     files |= {folder / GO_LIBRARY.name / path.name: path.read_text(encoding="utf-8")
               for path in sorted(GO_LIBRARY.iterdir()) if not path.name.endswith("_test.go")}
+    files |= ci_files(name, folder, "go", f"/{name}")
     write_all(files)
     place = Path(os.path.relpath(folder))
     missing = "" if shutil.which("go") else "\ninstall Go 1.19 or later first, such as Debian's package golang-go"
-    return (f"made {folder}, with the protocol in main.go{missing}\n"
+    return (f"made {folder}, with the protocol in main.go and a GitHub workflow in {WORKFLOW}{missing}\n"
             f"build it: (cd {shlex.quote(str(place))} && go build)\n"
             f"run it: {COMMAND} run {shlex.quote(str(place / 'first.json'))}")
 

@@ -48,7 +48,7 @@ from .figures import Plot, plot
 from .invariants import at_end, eventually, invariant, metric, sometimes
 from .machine import Fuzzing, Machine, on_message, on_record, on_request, on_timer
 from .results import Check, Run, Sweep, open
-from .runs import run, sweep
+from .runs import Suite, run, run_all, sweep
 from .searches import Campaign, Exploration, Finding, explore, fuzz, shrink
 from .units import Duration, NodeId, ms, seconds
 
@@ -60,7 +60,7 @@ __all__ = [
     # Searches.
     "Campaign", "Exploration", "Finding", "explore", "fuzz", "shrink",
     # Runs and their results.
-    "Check", "Error", "Plot", "Run", "Sweep", "open", "plot", "run", "sweep",
+    "Check", "Error", "Plot", "Run", "Suite", "Sweep", "open", "plot", "run", "run_all", "sweep",
     # The notices of Raft, which are used as raft.Elected.
     "raft",
 ]

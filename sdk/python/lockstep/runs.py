@@ -1,5 +1,6 @@
-"""Runs a scenario once, or as a sweep."""
+"""Runs scenarios once, or as a sweep."""
 
+import dataclasses
 import json
 import os
 import pathlib
@@ -9,8 +10,8 @@ from typing import Any, Iterable, Mapping
 from ._internal.folders import Place
 from ._internal.installation import COMMAND
 from ._internal.plotting import plotting
-from ._internal.simulator import call, log_unjudged
-from .errors import UserError
+from ._internal.simulator import call, log_unjudged, scenario_path
+from .errors import BadSpec, UserError
 from .results import Run, Sweep
 
 
@@ -21,11 +22,41 @@ def run(scenario: Place, /, *, out: Place = "results/runs", fabric: str | None =
     Each change is a --set, with __ for a dot: config__heartbeat="20 ms", faults__0__at="3 s". A protocol in Python
     runs with this interpreter and its packages, unless LOCKSTEP_PYTHON names another interpreter.
     """
+    if os.path.isdir(scenario_path(scenario)):
+        raise BadSpec(f"{os.fspath(scenario)}: this is a folder; name a scenario file in it, or call run_all()")
     fabric = fabric or getattr(scenario, "fabric", None)  # of a Finding
     summary = json.loads(call("run", scenario, changes, "--json", out=out, fabric=fabric, trace_steps=trace_steps,
                               strict=strict))
     log_unjudged(summary)
     return Run(pathlib.Path(summary["path"]).resolve())
+
+
+@dataclasses.dataclass(frozen=True)
+class Suite:
+    """The result of run_all(). `runs` has the run of each file, and `errors` the message for each file without one."""
+
+    passed: bool
+    verdict: str
+    runs: dict[str, Run]
+    errors: dict[str, str]
+    summary: dict[str, Any] = dataclasses.field(repr=False)
+
+    def __bool__(self) -> bool:
+        """Keeps `assert run_all(...)` from being always true."""
+        return self.passed
+
+
+def run_all(scenario: Place, /, *more: Place, out: Place = "results/runs", fabric: str | None = None,
+            jobs: int | None = None, junit: Place | None = None, strict: bool = False, **changes: Any) -> Suite:
+    """Runs scenario files and folders of them, as `lockstep run` does. Changes are those of run()."""
+    # Any report makes the command print a summary, even for a single file.
+    summary = json.loads(call("run", scenario, changes, *map(scenario_path, more), "--json", out=out, fabric=fabric,
+                              jobs=jobs, junit=junit or os.devnull, strict=strict))
+    for one in summary["runs"]:
+        log_unjudged({"check_warnings": [f"{one['file']}: {line}" for line in one.get("check_warnings", [])]})
+    runs = {one["file"]: Run(pathlib.Path(one["path"]).resolve()) for one in summary["runs"] if "path" in one}
+    errors = {one["file"]: one["error"] for one in summary["runs"] if "error" in one}
+    return Suite(summary["verdict"] == "pass", summary["verdict"], runs, errors, summary)
 
 
 def sweep(scenario: Place, axes: Mapping[str, Any] | None = None, /, *, repeat: int | None = None,

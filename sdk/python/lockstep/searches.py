@@ -80,6 +80,8 @@ def fuzz(protocol: Place, /, *, seeds: range | str | None = None, minutes: float
          jobs: int | None = None, stop_at: int | None = None, ignore: str | Iterable[str] = (),
          base: Place | None = None, byzzfuzz: str | None = None, budget: str | None = None, twice: int | None = None,
          patience: int | None = None, junit: Place | None = None, out: Place | None = None, strict: bool = False,
+         corpus: Place | None = None, engine: str | None = None, shards: int | None = None,
+         sshlogin: str | None = None, sshloginfile: Place | None = None, slurm_option: str | Iterable[str] = (),
          **changes: Any) -> Campaign:
     """Tests a protocol with random scenarios, as `lockstep fuzz` does.
 
@@ -92,7 +94,9 @@ def fuzz(protocol: Place, /, *, seeds: range | str | None = None, minutes: float
     summary = json.loads(call(
         "fuzz", named, changes, "--json", seeds=_seed_range(seeds), minutes=minutes, jobs=jobs, stop_at=stop_at,
         ignore=ignore if isinstance(ignore, str) else list(ignore), byzzfuzz=byzzfuzz, budget=budget, twice=twice,
-        patience=patience, junit=junit, out=out, strict=strict, **{"from": base and scenario_path(base)}))
+        patience=patience, junit=junit, out=out, strict=strict, corpus=corpus, engine=engine, shards=shards,
+        sshlogin=sshlogin, sshloginfile=sshloginfile, **{"from": base and scenario_path(base)},
+        slurm_option=slurm_option if isinstance(slurm_option, str) else list(slurm_option)))
     log_unjudged(summary)
     return Campaign(summary["verdict"] == "pass", summary["verdict"], list(map(_finding, summary["firsts"])), summary,
                     summary["never_seen"])

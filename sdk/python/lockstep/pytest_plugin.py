@@ -1,0 +1,202 @@
+"""Runs scenario files and campaigns as pytest tests. Only pytest imports this module.
+
+The plugin collects the files that the settings `lockstep_scenarios` and `lockstep_protocols` name, and scenario files
+that are named on the command line. The fixtures `lockstep_run` and `lockstep_fuzz` do the same in a test function.
+"""
+
+# A project's copy of this package must pass mypy with and without pytest.
+# mypy: allow-subclassing-any, allow-untyped-decorators, no-warn-unused-ignores
+
+import json
+import os
+import pathlib
+import re
+from typing import Any, Callable, Iterator, Mapping, NoReturn
+
+import pytest  # type: ignore[import]
+
+from ._internal.folders import Place
+from ._internal.simulator import call
+from .errors import UserError
+from .results import Run
+from .searches import Campaign, fuzz, shrink
+
+DEFAULT_SEEDS = "1..100"
+SHRINK_SECONDS = 20
+WARNING = "lockstep warning"  # the name of a test's property, which reaches JUnit reports and pytest-xdist's controller
+OPTIONS = {
+    "seeds": f"seeds of each campaign, as A..B (default: {DEFAULT_SEEDS}, or new seeds if there is a time limit)",
+    "minutes": "time limit of each campaign",
+    "corpus": "folder in which campaigns keep their findings and the runs that reached new states",
+    "jobs": "number of worker processes of each campaign",
+}
+STRICT_HELP = "fail a scenario or campaign if a declared check was never judged"
+CONFIGURED = pytest.StashKey[dict[pathlib.Path, str]]()  # the setting that names each file
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addini("lockstep_scenarios", "patterns of the scenario files to run as tests", type="args")
+    parser.addini("lockstep_protocols", "patterns of the protocol files to fuzz as tests", type="args")
+    group = parser.getgroup("lockstep")
+    for name, meaning in OPTIONS.items():
+        parser.addini(f"lockstep_{name}", meaning)
+        group.addoption(f"--lockstep-{name}", metavar=name.upper(), help=meaning)
+    parser.addini("lockstep_strict", STRICT_HELP, type="bool")
+    group.addoption("--lockstep-strict", action="store_true", help=STRICT_HELP)
+
+
+def _settings_folder(config: pytest.Config) -> pathlib.Path:
+    return config.inipath.parent if config.inipath else config.rootpath
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    files: dict[pathlib.Path, str] = {}
+    config.stash[CONFIGURED] = files
+    folder = _settings_folder(config)
+    for setting in ("lockstep_scenarios", "lockstep_protocols"):
+        for pattern in config.getini(setting):
+            found = [path for path in sorted(folder.glob(os.path.relpath(folder / pattern, folder))) if path.is_file()]
+            if not found:
+                raise pytest.UsageError(f"{setting}: no file in {folder} matches '{pattern}'; correct the pattern")
+            files.update((pathlib.Path(os.path.normpath(path)), setting) for path in found)
+
+
+class _Simulator:
+    """Runs the simulator for one test, and fails the test unless the verdict is a pass."""
+
+    def __init__(self, test: pytest.Item) -> None:
+        self.test, self.config = test, test.config
+        self.out = self.config.rootpath / "results" / "pytest" / re.sub(r"[^\w.-]+", "-", test.nodeid)[-200:]
+        self.strict = bool(self.config.getoption("lockstep_strict") or self.config.getini("lockstep_strict"))
+
+    def run(self, scenario: Place, /, *, fabric: str | None = None, strict: bool = False, **changes: Any) -> Run:
+        summary = self._simulate(scenario, changes, fabric=fabric, strict=strict or self.strict)
+        self._warn(summary["check_warnings"])
+        if summary["verdict"] == "pass":
+            return Run(pathlib.Path(summary["path"]))
+        text = "\n".join([f"verdict: {summary['verdict']}", *summary["reasons"]])
+        if summary["violations"]:
+            self._fail(text, self._shrunk(summary["path"] if changes else scenario, summary))
+        self._fail(text, _steps_and_report(summary))
+
+    def fuzz(self, protocol: Place, /, **options: Any) -> Campaign:
+        defaults = self._campaign_defaults()
+        if "seeds" in options or "minutes" in options:  # the test chooses how long it runs
+            defaults.update(seeds=None, minutes=None)
+        options["strict"] = self.strict or options.get("strict", False)
+        campaign = fuzz(protocol, **(defaults | options))
+        summary = campaign.summary
+        self._warn(summary["check_warnings"] + summary.get("corpus", {}).get("warnings", []))
+        if campaign.passed:
+            return campaign
+        parts = [f"verdict: {campaign.verdict}  runs: {summary['runs']}  first seed: {summary['first_seed']}",
+                 summary.get("reason", "")]
+        for finding in campaign.findings:
+            origin = finding.summary.get("replayed", f"seed {finding.summary['seed']}")
+            parts += [f"{origin}: {finding.rule}: {finding.text}\nagain: {finding.summary['again']}"]
+            if finding.summary["end"] == "violated":
+                parts.append(self._shrunk(finding, None))
+        self._fail(*parts)
+
+    def _campaign_defaults(self) -> dict[str, Any]:
+        given = {name: value for name in OPTIONS if (value := self.config.getoption(f"lockstep_{name}"))}
+        settings = {name: value for name in OPTIONS if (value := self.config.getini(f"lockstep_{name}"))}
+        for values, folder in ((given, self.config.invocation_params.dir), (settings, _settings_folder(self.config))):
+            if "corpus" in values:
+                values["corpus"] = folder / values["corpus"]
+        if "seeds" in given or "minutes" in given:
+            settings.update(seeds=None, minutes=None)
+        defaults = {"stop_at": 1, "out": self.out} | settings | given
+        return defaults if defaults.get("seeds") or defaults.get("minutes") else defaults | {"seeds": DEFAULT_SEEDS}
+
+    def _simulate(self, scenario: Place, changes: Mapping[str, Any], **flags: Any) -> dict[str, Any]:
+        summary: dict[str, Any] = json.loads(call("run", scenario, changes, "--json", out=self.out, **flags))
+        return summary
+
+    def _shrunk(self, scenario: Place, original: Mapping[str, Any] | None) -> str:
+        """The steps of the shrunk scenario, or those of the original if it cannot be shrunk."""
+        name = pathlib.Path(os.fspath(scenario)).name.removesuffix(".json")
+        try:
+            small = shrink(scenario, out=self.out / f"{name}.shrunk.json", seconds=SHRINK_SECONDS)
+        except UserError as error:
+            summary = original or self._simulate(scenario, {}, fabric="loop")
+            return f"not shrunk: {error}\n\n" + _steps_and_report(summary)
+        return f"shrunk scenario: {small.path}\n\n" + _steps_and_report(self._simulate(small, {}, fabric="loop"))
+
+    def _warn(self, lines: list[str]) -> None:
+        self.test.user_properties += [(WARNING, line) for line in lines]
+
+    def _fail(self, *parts: str) -> NoReturn:
+        pytest.fail("\n\n".join(part for part in parts if part), pytrace=False)
+
+
+def _steps_and_report(summary: Mapping[str, Any]) -> str:
+    return f"{summary.get('chain', '')}report: {summary['path']}/report.html"
+
+
+@pytest.fixture
+def lockstep_run(request: pytest.FixtureRequest) -> Callable[..., Run]:
+    """A function like lockstep.run() that fails the test, with the shrunk steps, unless the scenario passes."""
+    return _Simulator(request.node).run
+
+
+@pytest.fixture
+def lockstep_fuzz(request: pytest.FixtureRequest) -> Callable[..., Campaign]:
+    """A function like lockstep.fuzz() that fails the test, with the shrunk steps, unless the campaign passes."""
+    return _Simulator(request.node).fuzz
+
+
+class SimulatorTest(pytest.Item):
+    def runtest(self) -> None:
+        simulator = _Simulator(self)
+        if self.name == "campaign":
+            simulator.fuzz(self.path)
+        else:
+            simulator.run(self.path)
+
+    def repr_failure(self, excinfo: Any, style: Any = None) -> Any:
+        return str(excinfo.value) if isinstance(excinfo.value, UserError) else super().repr_failure(excinfo, style)
+
+    def reportinfo(self) -> tuple[pathlib.Path, int, str]:
+        return self.path, 0, f"{self.name} {self.path.name}"
+
+
+class SimulatorFile(pytest.File):
+    def collect(self) -> Iterator[SimulatorTest]:
+        is_protocol = self.config.stash[CONFIGURED].get(self.path) == "lockstep_protocols"
+        yield SimulatorTest.from_parent(self, name="campaign" if is_protocol else "scenario")
+
+
+def _looks_like_scenario(path: pathlib.Path) -> bool:
+    text = path.read_text(encoding="utf-8", errors="replace") if path.suffix == ".json" else ""
+    return all(re.search(key, text) for key in (r'"format"\s*:\s*1\b', r'"title"\s*:', r'"(protocol|extends)"\s*:'))
+
+
+def pytest_collect_file(file_path: pathlib.Path, parent: pytest.Collector) -> SimulatorFile | None:
+    if file_path in parent.config.stash[CONFIGURED] or (
+            parent.session.isinitpath(file_path) and _looks_like_scenario(file_path)):
+        file: SimulatorFile = SimulatorFile.from_parent(parent, path=file_path)
+        return file
+    return None
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(session: pytest.Session, config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Adds the configured files that lie outside `testpaths`, unless the user has chosen tests by their place."""
+    options = config.option
+    if options.file_or_dir or options.ignore or options.ignore_glob or config.invocation_params.dir != config.rootpath:
+        return
+    collected = {item.path for item in items if isinstance(item, SimulatorTest)}
+    for path in config.stash[CONFIGURED]:
+        if path not in collected:
+            items.extend(session.genitems(SimulatorFile.from_parent(session, path=path)))
+
+
+def pytest_terminal_summary(terminalreporter: Any) -> None:
+    reports = [report for reports in terminalreporter.stats.values() for report in reports
+               if getattr(report, "when", None) == "call"]
+    lines = [f"{report.nodeid}: {line}" for report in reports
+             for name, line in report.user_properties if name == WARNING]
+    if lines:
+        terminalreporter.section("not checked by Lockstep", yellow=True)
+        terminalreporter.write_line("\n".join(lines))

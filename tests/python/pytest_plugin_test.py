@@ -1,0 +1,82 @@
+"""The pytest plugin, and the commands of the workflow that `lockstep new` writes: pytest_plugin_test.py PROGRAM"""
+
+import importlib.util
+import pathlib
+import re
+import subprocess
+import sys
+import unittest
+
+from campaigns_test import NEVER_JUDGED, PROTOCOL
+from project import PROGRAM, ROOT, Project
+from workflow_steps import commands_of
+
+FIXTURES = """
+def test_campaign(lockstep_fuzz):
+    assert lockstep_fuzz("p.py", seeds="1..2", ignore="few peers").summary["runs"] == 2
+
+def test_scenario(lockstep_run):
+    assert lockstep_run("s.json", network={}).verdict == "pass"
+    lockstep_run("s.json", nodes=4)
+"""
+
+
+class Plugin(Project):
+    def setUp(self):
+        super().setUp()
+        self.environment["LOCKSTEP_PROGRAM"] = PROGRAM
+
+    def command(self, *words, code=0, **environment):
+        done = subprocess.run([sys.executable, "-B", *words], cwd=self.folder, env=self.environment | environment,
+                              capture_output=True, text=True)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def pytest(self, *words, code=0):
+        return self.command("-m", "pytest", "-p", "lockstep.pytest_plugin", "-q", *words, code=code,
+                            PYTHONPATH=str(ROOT / "sdk/python"))
+
+    def test_a_failure_shows_the_shrunk_steps_and_the_report(self):
+        self.protocol(PROTOCOL % True)
+        self.scenario(network={"duplicate": "1/1"})
+        self.write("pytest.ini", "[pytest]\nlockstep_scenarios = *.json\nlockstep_protocols = p.py\n"
+                                 "lockstep_corpus = corpus\ntestpaths = test_own.py\n")
+        self.write("test_own.py", FIXTURES)
+        output = self.pytest(code=1)
+        self.assertIn("3 failed, 1 passed", output)
+        reports = re.findall(r"(?s)few peers.*?shrunk scenario: .*?Ping.*?report: (\S+)", output)
+        self.assertEqual([pathlib.Path(report).is_file() for report in reports], [True] * 3, output)
+        self.assertIn("corpus/p/findings/", self.pytest("p.py", "--lockstep-seeds", "1000", code=1))
+
+    def test_only_the_files_that_were_asked_for_are_collected(self):
+        self.protocol(NEVER_JUDGED)
+        self.scenario()
+        self.write("other.json", '{"protocol": "tcp"}')
+        self.assertIn("no tests ran", self.pytest(code=5))
+        self.assertIn("not found", self.pytest("other.json", code=4))
+        self.assertIn("no file", self.pytest("-o", "lockstep_scenarios=absent/*.json", code=4))
+        both = ("s.json", "p.py", "-o", "lockstep_protocols=p.py", "--lockstep-seeds", "1..2")
+        self.assertEqual(len(re.findall(r"::(scenario|campaign): warning: .*not checked", self.pytest(*both))), 2)
+        self.assertIn("2 failed", self.pytest(*both, "--lockstep-strict", code=1))
+
+    def run_workflow(self, code=0):
+        return self.command(ROOT / "tests/python/workflow_steps.py", "ring", "--minutes", "10", code=code,
+                            PYTEST_ADDOPTS="--lockstep-seeds 1..20")
+
+    def test_the_workflow_of_a_python_project(self):
+        self.command(ROOT / "tools/new.py", "ring", "--python")
+        self.write("pytest", f'#!/bin/sh\nexec {sys.executable} -P -m pytest "$@"\n')
+        self.environment["PATH"] = f"{self.folder}:{self.environment['PATH']}"
+        self.assertIn("5 passed", self.run_workflow())
+        self.assertTrue((self.folder / "ring/results/junit.xml").exists())
+        self.assertTrue((self.folder / "ring/corpus/ring").exists())
+        install = dict(commands_of(self.folder / "ring"))["Install Lockstep"]
+        unset = subprocess.run(["bash", "-ec", install], env={}, capture_output=True, text=True)
+        self.assertEqual((unset.returncode, "LOCKSTEP_PACKAGE" in unset.stdout), (1, True))
+
+
+if __name__ == "__main__":
+    if not importlib.util.find_spec("pytest"):
+        print("skipped: it needs the package python3-pytest")
+        sys.exit(77)
+    unittest.main()

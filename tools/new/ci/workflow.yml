@@ -1,0 +1,48 @@
+# Runs the scenarios and a short campaign for each change, and a long campaign every night. The cache keeps the corpus,
+# so each campaign replays the earlier findings and continues where the last one ended.
+name: Lockstep
+on:
+  push:
+  pull_request:
+  workflow_dispatch:
+  schedule:
+    - cron: "17 2 * * *"
+permissions:
+  contents: read
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    env:
+      MINUTES: ${{ github.event_name == 'schedule' && 30 || 1 }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.12"
+      - name: Install Lockstep
+        env:
+          # Lockstep is not on PyPI. Set this repository variable to the URL of a wheel, or to its path in git.
+          LOCKSTEP_PACKAGE: ${{ vars.LOCKSTEP_PACKAGE }}
+        run: |
+          if [ -z "$LOCKSTEP_PACKAGE" ]; then
+            echo "::error::Set the repository variable LOCKSTEP_PACKAGE to the URL or path of a lockstep_sim wheel."
+            exit 1
+          fi
+          python -m pip install "$LOCKSTEP_PACKAGE"
+      - uses: actions/cache/restore@v4
+        with:
+          path: corpus
+          key: lockstep-corpus-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: lockstep-corpus-
+      # STEPS OF THE LANGUAGE
+      - uses: actions/cache/save@v4
+        if: always()
+        with:
+          path: corpus
+          key: lockstep-corpus-${{ github.run_id }}-${{ github.run_attempt }}
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: lockstep-results
+          path: results
