@@ -53,7 +53,7 @@ Json answer_of(const Scenario& scenario, const Outcome& outcome) {
 // answer is a line of JSON, and then the scenario of the run's feedback.
 std::string perform(const CampaignPlan& plan, const std::string& task) {
   std::string name = "stored", text = task.substr(1);
-  bool is_observed = is_guided(plan);
+  bool is_observed = task.starts_with('-');  // a stored run, but not a stored finding
   if (text.starts_with('[')) {
     const guided::Recipe recipe = guided::decode_recipe(Json::parse(text));
     if (plan.dies == recipe.seed) std::abort();

@@ -108,7 +108,12 @@ CampaignResult run_distributed_campaign(const CampaignPlan& plan, const FuzzFlag
   fs::remove_all(folder);
   require_writable(folder);
   write_whole(folder / "shard.sh", shard_script(plan, flags, seeds, folder));
-  total.interrupted = start_shards(flags, folder, seeds.size());
+  try {
+    total.interrupted = start_shards(flags, folder, seeds.size());
+  } catch (const EngineError&) {
+    fs::remove_all(folder);
+    throw;
+  }
 
   std::vector<std::uint64_t> unfinished;
   for (std::uint64_t number = 1; number <= seeds.size(); ++number) {
