@@ -4,9 +4,10 @@
 commands_test.py PROGRAM [PAGE…]    PROGRAM: build/lockstep, with lockstepd and lockstepctl beside it
 
 All blocks of a page run in one shell, in order, in a copy of the checkout that is built already, with a /tmp and a
-loopback network of their own (reader.sh). Each command ends with 0. Where a block of text follows, it is what they
-print: `…` stands for whatever a line, or the lines, say there. What needs a package that is not installed is told and
-left out. A block of Python that begins with `# NAME.py` is saved under that name first.
+loopback network of their own (reader.sh). Each command ends with 0, or with 1 if the page shows a violation.
+Where a block of text follows, it is what they print: `…` stands for whatever a line, or the lines, say there. What
+needs a package that is not installed is told and left out. A block of Python that begins with `# NAME.py` is saved
+under that name first.
 Scenarios are valid, and options that the text names beside a command stand in its --help.
 """
 
@@ -33,7 +34,7 @@ FOLLOWED_ELSEWHERE = ("docs/tutorials/add_a_protocol.md", "docs/how-to/operate.m
                       "docs/tutorials/replicated_register.md", "docs/how-to/upgrade.md")
 # Words of ./lockstep that are none of the program.
 OTHER_WORDS = ("demo", "test", "plot", "reproduce", "study", "mutants", "new", "install", "package", "node", "ctl",
-               "agenda", "serve", "saturate", "library")
+               "agenda", "wheel", "serve", "saturate", "library")
 # The set-up's tools: all is built, and what is not installed stays so. `./lockstep test` selects its tests but
 # runs none, because this script is one of them.
 TOOLS = {"cmake": "", "ctest": "", "ninja": "", "dpkg": "", "sudo": 'exec "$@"',
@@ -88,6 +89,8 @@ def check_block(checks, notes, number, block, shown):
     if missing and missing <= set(packages):
         print(f"left out: {block} needs {' '.join(sorted(missing))}")
         return
+    if shown and "verdict: violated" in shown.text and re.fullmatch(r"exit 1: .*\n", failed):
+        failed = ""
     seconds = read_note(notes, number, "seconds").strip()
     if not checks.that(seconds and not failed, f"{block}: every command ends with 0",
                        f"{failed or 'not done in time'}{errors[-600:]}"):
