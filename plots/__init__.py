@@ -9,7 +9,10 @@ import sys
 from types import ModuleType
 
 _ROOT = pathlib.Path(__file__).resolve().parents[1]  # a checkout, or share/lockstep of an installation
-_FOLDER = _ROOT / "sdk/python" if (_ROOT / "sdk").is_dir() else _ROOT / "python"
+if _ROOT.match("lockstep/_prefix/share/lockstep"):  # the wheel
+    _FOLDER = _ROOT.parents[3]
+else:
+    _FOLDER = _ROOT / "sdk/python" if (_ROOT / "sdk").is_dir() else _ROOT / "python"
 sys.path.append(str(_FOLDER))
 
 from _lockstep_loader import load  # noqa: E402

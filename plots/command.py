@@ -24,8 +24,8 @@ def perform(command, words):
     except ImportError as error:
         if not (error.name or "").startswith(("matplotlib", "numpy", "pandas", "scipy")):
             raise
-        print(f"lockstep: {error.name} is missing for {sys.executable}; ./lockstep installs Debian's "
-              "(tools/packages.txt, group plot)", file=sys.stderr)
+        print(f"lockstep: {error.name} is missing; run {sys.executable} -m pip install matplotlib pandas scipy, "
+              "which the extra lockstep-sim[plot] also installs", file=sys.stderr)
         return INTERNAL
     except MemoryError:
         print("lockstep: not enough memory for these results; plot a shard of them", file=sys.stderr)

@@ -3,6 +3,8 @@
 # Exit code: that of the first step that fails; 64 where there is no such study.
 set -euo pipefail
 root=$(CDPATH='' cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd -P)
+command=$root/lockstep
+[[ -e $command ]] || command=${_LOCKSTEP_COMMAND:-lockstep} # pip installs the command elsewhere
 
 usage() {
   echo 'Usage: lockstep study NAME|FOLDER [--set PATH=VALUE…]'
@@ -16,7 +18,7 @@ usage() {
 
 lockstep() {
   echo "+ lockstep ${*//"$STUDY"\//}" >&2
-  "$root/lockstep" "$@"
+  command "$command" "$@"
 }
 
 case ${1:---help} in

@@ -17,16 +17,14 @@ import socket
 import subprocess
 import sys
 import tempfile
-import zipfile
 
 sys.dont_write_bytecode = True
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / folder)
-                for folder in ("tests/cli", "tests/ctl", "tests/node", "clients/python", "tools/packaging", ".")]
+                for folder in ("tests/cli", "tests/ctl", "tests/node", "clients/python", ".")]
 
 import go_names  # noqa: E402
 import headers  # noqa: E402
-import python_wheel  # noqa: E402
 from cluster import Cluster, Ctl, environment, free_ports, until  # noqa: E402
 from node_test import ask  # noqa: E402
 from support import Checks  # noqa: E402
@@ -80,7 +78,9 @@ class Interface:
         self.calls = {f"{call['method']} {call['path']}" for call in ask(cluster.api[1], "GET", "/v1").json()["calls"]}
         self.metrics = ""
         self.missing_in_go = missing_in_go
-        self.wheel = folder / python_wheel.build_wheel(folder)
+        self.wheel = folder / "wheel"
+        subprocess.run(["cmake", "--install", build, "--component", "wheel-python", "--prefix", self.wheel], check=True,
+                       stdout=subprocess.DEVNULL)
         sys.path.append(str(self.wheel))
 
     def scrape(self):
@@ -165,10 +165,10 @@ class Interface:
 
     def pip(self, name):
         if name.startswith("distribution "):
-            return self.wheel.name.startswith(name.split()[1] + "-")
+            return f'\nname = "{name.split()[1].replace("_", "-")}"\n' in source("pyproject.toml")
         module = name.partition(".")[0]
         files = {f"{module}.py", f"{module}/__init__.py", name.replace(".", "/") + ".py"}
-        is_packed = files & set(zipfile.ZipFile(self.wheel).namelist())
+        is_packed = any((self.wheel / file).is_file() for file in files)
         return is_packed and (name == module or pydoc.locate(name) or self.python(name))
 
     def go(self, name):

@@ -20,7 +20,7 @@ def plotting(module: str) -> Any:
     except ModuleNotFoundError as missing:
         if missing.name == f"{PACKAGE}._plots":
             error = UserError(f"{path[0]}: this copy of the package has no tables and plots; remove it, and run pip "
-                              "install on Lockstep's checkout")
+                              "install on Lockstep's wheel or checkout")
         elif missing.name in ("matplotlib", "numpy", "pandas", "scipy"):
             error = UserError(f"tables and plots need {missing.name}; run {sys.executable} -m pip install matplotlib "
                               "pandas scipy")
