@@ -1,3 +1,5 @@
+#include <algorithm>
+#include <optional>
 #include <string>
 
 #include "sim/base/member_name.hpp"
@@ -22,8 +24,9 @@ std::vector<std::string> action_names(const ParseContext& context) {
 // {"who": "n1", "value": 42}, or just the targets if no argument is required.
 Tell read_request(const std::string& verb, const Value& value, const ParseContext& context) {
   const bool has_arguments = value.json().is_object();
-  const Document empty = Document::from_text(value.file(), "{}");
-  Reader reader = has_arguments ? value.object() : Reader(empty);
+  std::optional<Document> empty;
+  if (!has_arguments) empty = Document::from_text(value.file(), "{}");
+  Reader reader = has_arguments ? value.object() : Reader(*empty);
   Tell tell{read_nodes(has_arguments ? reader.need("who") : value, context), verb};
   try {
     const std::string arguments = context.format.read_arguments(verb, reader, context.nodes);
@@ -36,10 +39,20 @@ Tell read_request(const std::string& verb, const Value& value, const ParseContex
   return tell;
 }
 
+// Usually only the action is left. Otherwise the reader must know all names, to suggest one.
+std::vector<std::string> possible_actions(const Reader& reader, const ParseContext& context) {
+  const std::string* const last = reader.last_key();
+  const auto is_last = [&](const FaultSpec* spec) { return std::string_view(spec->key) == *last; };
+  if (last != nullptr && (std::ranges::any_of(context.tables->fault_specs(), is_last) ||
+                          std::ranges::count(context.format.verbs, *last) > 0))
+    return {*last};
+  return action_names(context);
+}
+
 // Reads the one action of the fault; returns its key.
 std::string read_action(Reader& reader, const ParseContext& context, Fault& fault) {
   std::string found;
-  for (const std::string& key : action_names(context)) {
+  for (const std::string& key : possible_actions(reader, context)) {
     const auto value = reader.take(key);
     if (!value) continue;
     if (!found.empty()) {
@@ -56,8 +69,7 @@ std::string read_action(Reader& reader, const ParseContext& context, Fault& faul
   }
   if (!found.empty()) return found;
   reader.finish();
-  reader.fail("the fault has no action; add an action, " +
-              suggestion("", action_names(context)));
+  reader.fail("the fault has no action; add an action, " + suggestion("", action_names(context)));
 }
 
 Instant instant_of(const Value& value) { return Instant(value.duration().ns()); }

@@ -104,8 +104,14 @@ class TreeBuilder {
       fail(reader_.place(), path(false),
            "more than " + std::to_string(max_keys) + " keys in one object; split it");
     }
+    auto& members = object.json->get_ref<Json::object_t&>();
+    if (members.empty()) {  // an object that grows copies all its values
+      const std::size_t usual_keys = open_.size() == 1 ? 24 : 6;
+      members.reserve(usual_keys);
+      object.marks->children.reserve(usual_keys);
+    }
     // Json's own ways to add one look for the key among all that are there.
-    object.json->get_ref<Json::object_t&>().emplace_back(std::move(key), nullptr);
+    members.emplace_back(std::move(key), nullptr);
     object.marks->children.emplace_back().key = reader_.place();
   }
 

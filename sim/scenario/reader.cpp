@@ -25,6 +25,9 @@ const char* kind_of(const Json& json) {
 
 // A text as it was meant: with plain blanks, and none around it.
 std::string plain(std::string_view text) {
+  const auto is_visible_ascii = [](char c) { return c >= ' ' && c <= '~'; };
+  if (!text.starts_with(' ') && !text.ends_with(' ') && std::ranges::all_of(text, is_visible_ascii))
+    return std::string(text);
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const bool no_break = text.substr(i, 2) == "\u00A0", thin = text.substr(i, 3) == "\u202F";
@@ -90,13 +93,12 @@ bool Value::boolean() const {
 }
 
 std::uint64_t Value::integer(std::uint64_t least, std::uint64_t most) const {
+  const std::optional<std::uint64_t> number = whole_number(*json_);
+  if (number && *number >= least && *number <= most) return *number;
   const std::string bounds =
       "a whole number from " + std::to_string(least) + " to " + std::to_string(most);
-  const std::optional<std::uint64_t> number = whole_number(*json_);
   if (!number && !json_->is_number()) fail("expected " + bounds + ", not " + kind_of(*json_));
-  if (!number || *number < least || *number > most)
-    fail(json_->dump() + " is out of bounds; write " + bounds);
-  return *number;
+  fail(json_->dump() + " is out of bounds; write " + bounds);
 }
 
 std::string Value::text(Dimension quantity, const char* what, const char* example) const {
@@ -229,6 +231,7 @@ std::size_t Value::choice(const std::vector<std::string>& words) const {
 std::vector<Value> Value::items() const {
   if (!json_->is_array()) fail(std::string("expected a list [ … ], not ") + kind_of(*json_));
   std::vector<Value> values;
+  values.reserve(json_->size());
   for (std::size_t i = 0; i < json_->size(); ++i)
     values.push_back(Value(file_, &(*json_)[i], &marks_->children[i], join_path(path_, i)));
   return values;
@@ -261,7 +264,18 @@ std::optional<Value> Reader::find(const std::string& key) const {
 
 bool Reader::has(const std::string& key) const { return value_.json_->contains(key); }
 
+const std::string* Reader::last_key() const {
+  const std::string* last = nullptr;
+  for (const auto& [key, member] : value_.json_->get_ref<const Json::object_t&>()) {
+    if (std::find(taken_.begin(), taken_.end(), key) != taken_.end()) continue;
+    if (last != nullptr) return nullptr;
+    last = &key;
+  }
+  return last;
+}
+
 std::optional<Value> Reader::take(const std::string& key) {
+  if (taken_.empty()) taken_.reserve(16);
   if (std::find(taken_.begin(), taken_.end(), key) == taken_.end()) taken_.push_back(key);
   return find(key);
 }
@@ -327,7 +341,7 @@ std::size_t Reader::choice(const std::string& key, const std::vector<std::string
 
 void Reader::finish() const {
   std::size_t i = 0;
-  for (const auto& [key, member] : value_.json_->items()) {
+  for (const auto& [key, member] : value_.json_->get_ref<const Json::object_t&>()) {
     const std::size_t index = i++;
     if (std::find(taken_.begin(), taken_.end(), key) != taken_.end()) continue;
     Value(value_.file_, &member, &value_.marks_->children[index], join_path(value_.path_, key))

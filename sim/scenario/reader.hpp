@@ -78,6 +78,8 @@ class Reader {
   explicit Reader(Value object);              // refuses what is not an object
 
   [[nodiscard]] bool has(const std::string& key) const;
+  // The one key that nobody has taken. Null if there is none, or more than one.
+  [[nodiscard]] const std::string* last_key() const;
   // Takes the key: finish() then knows it. Nothing when it is absent.
   std::optional<Value> take(const std::string& key);
   Value need(const std::string& key);  // refuses its absence

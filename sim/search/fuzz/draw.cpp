@@ -4,6 +4,7 @@
 #include <string>
 
 #include "sim/scenario/parse.hpp"
+#include "sim/scenario/write_json.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
 #include "sim/world/random_faults/owed.hpp"
 #include "sim/world/random_faults/sketch.hpp"
@@ -64,7 +65,7 @@ void add_expectations(Sketch& sketch, const Attacks& attacks) {
   const Duration beat = sketch.stage.beat;
   // Long enough for every end of a fault, so that what is owed does not depend on it.
   scenario["duration"] = to_text(sketch.calm + beat * 100);
-  const Scenario parsed = parse_scenario(drawn_name, scenario.dump());
+  const Scenario parsed = parse_scenario(drawn_name, write_json(scenario));
   const auto owed = sketch.owes ? owed_within(parsed) : std::nullopt;
   Json expect = Json::object();
   if (attacks.linearizable) expect["linearizable"] = !sketch.loses_writes;
@@ -99,6 +100,7 @@ void add_expectations(Sketch& sketch, const Attacks& attacks) {
 
 Json in_reading_order(const Json& scenario) {
   Json ordered = Json::object();
+  ordered.get_ref<Json::object_t&>().reserve(scenario.size() + 2);  // growing would copy the values
   for (const char* key :
        {"format", "title",    "why",    "source", "protocol", "nodes", "down",
         "seed",   "duration", "until",  "budget", "network",  "disk",  "config",
@@ -113,6 +115,7 @@ void draw_cluster(Sketch& sketch, const Protocol& protocol, std::uint64_t seed) 
   const ProtocolFormat& format = protocol.format;
   Stage& stage = sketch.stage;
   sketch.scenario["format"] = 1;
+  sketch.scenario.get_ref<Json::object_t&>().reserve(24);  // growing would copy the values
   sketch.scenario["title"] = "Drawn from seed " + std::to_string(seed);
   sketch.scenario["protocol"] = format.program.empty() ? format.name : format.program;
   sketch.scenario["seed"] = seed;

@@ -1,6 +1,7 @@
 #include "sim/search/guided/dense_scenario.hpp"
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -23,6 +24,15 @@ Duration duration_at(const Json& object, const char* key) {
 }
 Duration start_of(const Json& fault) {
   return duration_at(fault, fault.contains("at") ? "at" : "from");
+}
+void sort_by_start(Json::array_t& faults) {
+  std::multimap<Duration, Json> sorted;  // keeps the order of equal keys
+  for (Json& fault : faults) {
+    const Duration start = start_of(fault);
+    sorted.emplace(start, std::move(fault));
+  }
+  std::size_t index = 0;
+  for (auto& [start, fault] : sorted) faults[index++] = std::move(fault);
 }
 
 class DenseScenario {
@@ -90,8 +100,7 @@ class DenseScenario {
     hosted::draw_administration(sketch_, window_.from, window_.until);
     sketch_.calm = window_.until + fuzzing_.latency * 2;  // after the last delayed trigger
     for (Json& fault : faults()) cut_short(fault, sketch_.calm);
-    std::stable_sort(faults().begin(), faults().end(),
-                     [](const Json& a, const Json& b) { return start_of(a) < start_of(b); });
+    sort_by_start(faults());
     faults().push_back({{"at", to_text(sketch_.calm)}, {"heal", "all"}});
     hosted::end_administration(sketch_);
     stage_.beat = fuzzing_.timescale;
