@@ -5,9 +5,9 @@
 namespace lockstep::sim {
 
 bool Recording::changes_role(const TracedStep& step) {
-  auto known = std::find_if(shown_.begin(), shown_.end(),
-                            [&](const Shown& s) { return s.node == step.node; });
-  if (known == shown_.end()) known = shown_.insert(shown_.end(), {step.node, "", 0});
+  auto known = std::ranges::lower_bound(shown_, step.node, {}, &Shown::node);
+  if (known == shown_.end() || known->node != step.node)
+    known = shown_.insert(known, {step.node, "", 0});
   const bool changed = known->role != step.role || known->term != step.term;
   known->role = step.role;
   known->term = step.term;

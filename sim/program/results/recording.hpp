@@ -30,7 +30,7 @@ class Recording {
   std::uint64_t most_;
   std::uint64_t steps_ = 0;
   std::vector<TraceLine> lines_;
-  std::vector<Shown> shown_;
+  std::vector<Shown> shown_;  // sorted by node
 };
 
 }  // namespace lockstep::sim
