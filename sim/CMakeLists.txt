@@ -4,7 +4,7 @@ find_package(xtensor 0.24 REQUIRED)
 find_package(ZLIB REQUIRED)
 tune_for_state_machines()
 
-set(libraries lockstep_json fmt::fmt)
+set(libraries lockstep_json fmt::fmt ${CMAKE_DL_LIBS})
 # Every file includes what it uses all the same; the test `headers` checks that.
 set(headers ${PROJECT_SOURCE_DIR}/support/json/instances.hpp <deque> <functional>
             <map> <set> <variant> <vector> <fstream> <sstream> ${CMAKE_CURRENT_SOURCE_DIR}/world/protocol.hpp)
@@ -15,6 +15,7 @@ add_precompiled_header(sim_raft_headers HEADERS ${headers} ${CMAKE_CURRENT_SOURC
 file(GLOB simgrid CONFIGURE_DEPENDS world/fabric/simgrid*.cpp)
 file(GLOB mains CONFIGURE_DEPENDS cmd/main*.cpp)
 set_property(DIRECTORY PROPERTY LOCKSTEP_TAKEN_SOURCES ${simgrid} ${mains})
+include(hosted/child/native/native.cmake)
 
 # sim_part(NAME [COLD] FOLDERS FOLDER... [USES PART...]): as add_part. A part is one unit of compilation.
 function(sim_part name)
@@ -221,6 +222,13 @@ if(LOCKSTEP_SIMGRID)
   foreach(part program_run program_rest)
     target_compile_definitions(lockstep_${part} PRIVATE LOCKSTEP_HAS_SIMGRID=1)
   endforeach()
+endif()
+
+if(TARGET lockstep-python)
+  add_dependencies(lockstep_program lockstep-python)
+  if(NOT PROJECT_IS_TOP_LEVEL AND NOT LOCKSTEP_SIMGRID)
+    target_link_options(lockstep_program INTERFACE "LINKER:-rpath,${PROJECT_BINARY_DIR}")
+  endif()
 endif()
 
 include(cmd/partial.cmake)

@@ -18,6 +18,10 @@ KNOWN = {
     "belongs to the thread: its processor core, its timer and its idle interpreters": [
         ("sim/hosted/child/shared_core.hpp", "turn_"), ("sim/hosted/supervisor/host.cpp", "current"),
         ("sim/hosted/child/client.cpp", "idle")],
+    "belongs to the Python interpreter, of which a process has one": [
+        ("sim/hosted/child/in_process.cpp", "interpreter_host"), ("sim/hosted/child/native/hosting.cpp", "served"),
+        ("sim/hosted/child/native/python.hpp", "library"),
+        ("sim/hosted/child/native/module.cpp", "functions"), ("sim/hosted/child/native/module.cpp", "definition")],
     "is a table of protocols or of their names, which is filled before a run starts": [
         ("sim/world/registry.cpp", "all"), ("sim/world/registry.cpp", "names"),
         ("sim/world/registry.cpp", "programs_forbidden"), ("sim/world/random_faults/kinds.cpp", "unknown"),

@@ -1,5 +1,6 @@
 #include "sim/base/process/programs.hpp"
 
+#include <dlfcn.h>
 #include <sys/mman.h>
 #include <sysexits.h>
 #include <unistd.h>
@@ -9,6 +10,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <span>
 #include <sstream>
 #include <stdexcept>
 
@@ -102,6 +104,27 @@ int become_sibling(std::vector<std::string> words) {
   std::fprintf(stderr, "%s: cannot be run: %s; build it (LOCKSTEP_NODE=ON)\n", path.c_str(),
                std::strerror(errno));
   return EX_SOFTWARE;
+}
+
+// Also searches the program's library path. dlopen() would search the RUNPATH of its caller, and in
+// a sanitized program the caller is the sanitizer's library.
+std::optional<std::string> find_module(const std::string& name) {
+  const std::filesystem::path own = std::filesystem::path(own_path()).parent_path();
+  std::vector<std::filesystem::path> folders{own, own.parent_path() / "lib/lockstep"};
+#ifdef __GLIBC__
+  void* const program = dlopen(nullptr, RTLD_LAZY);
+  if (Dl_serinfo header{}; dlinfo(program, RTLD_DI_SERINFOSIZE, &header) == 0) {
+    std::vector<Dl_serinfo> buffer(header.dls_size / sizeof(header) + 1, header);
+    if (dlinfo(program, RTLD_DI_SERINFO, buffer.data()) == 0) {
+      for (const Dl_serpath& folder : std::span(+buffer.front().dls_serpath, header.dls_cnt))
+        folders.emplace_back(folder.dls_name);
+    }
+  }
+#endif
+  for (const std::filesystem::path& folder : folders) {
+    if (access((folder / name).c_str(), R_OK) == 0) return folder / name;
+  }
+  return std::nullopt;
 }
 
 std::string shell_word(const std::string& text) {

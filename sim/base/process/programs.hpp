@@ -1,6 +1,7 @@
 // Programs: where they are, and running one to its end.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -50,6 +51,9 @@ void set_up(Prerequisite kind, const std::string& name);
 // Becomes the program words[0] that stands beside this one. Returns only when that cannot be: the
 // exit code, after a line on stderr.
 [[nodiscard]] int become_sibling(std::vector<std::string> words);
+
+// The path of a shared library that is built and installed with the programs.
+[[nodiscard]] std::optional<std::string> find_module(const std::string& name);
 
 // In single quotes, for a shell.
 [[nodiscard]] std::string shell_word(const std::string& text);

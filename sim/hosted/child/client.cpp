@@ -11,6 +11,7 @@
 #include "sim/base/debugger.hpp"
 #include "sim/base/file_extension.hpp"
 #include "sim/hosted/child/answer.hpp"
+#include "sim/hosted/child/in_process.hpp"
 #include "sim/hosted/child/interpreter.hpp"
 #include "sim/hosted/child/mailbox.hpp"
 #include "sim/scenario/document.hpp"
@@ -45,17 +46,40 @@ Duration step_timeout() {
 std::unique_ptr<Connection> start_program(const std::string& program) {
   // A fixed hash seed makes the order of Python's sets repeatable.
   if (sim::has_extension(program, ".py"))
-    return std::make_unique<Connection>(interpreter_command(program),
-                                        std::vector<std::string>{"PYTHONHASHSEED=0"});
+    return std::make_unique<Connection>(
+        interpreter_command(program),
+        std::vector<std::string>{"PYTHONHASHSEED=0", "LOCKSTEP_NATIVE=" + native_module()});
   if (access(program.c_str(), X_OK) != 0)
     throw std::runtime_error("is neither a .py file nor executable; try chmod +x");
   return std::make_unique<Connection>(std::vector{program});
+}
+
+// A JSON null if `read` takes the line.
+JsonTree parse_answer(std::string_view line, const Client::LineReader& read) {
+  if (read && read(line)) return {};
+  auto answer = JsonTree::parse(line);
+  if (!answer || answer->kind != JsonTree::Kind::object)
+    bad_answer(sim::in_quotes(line) + " is not a JSON object; write other output to stderr");
+  return *std::move(answer);
+}
+
+// Nothing if the line is no call that can be answered. `calls` counts the earlier ones.
+std::optional<std::string> answer_to_call(const JsonTree& line, int calls,
+                                          const Client::CallHandler& handle) {
+  if (line.find("call") == nullptr) return std::nullopt;
+  auto for_debugger = sim::Debugger::answer(text_at(line, "call"));
+  if (!for_debugger && !handle) return std::nullopt;
+  if (calls == max_calls)
+    bad_answer("more than " + std::to_string(max_calls) + " calls; look for an endless loop");
+  return for_debugger ? *std::move(for_debugger) : handle(line);
 }
 
 }  // namespace
 
 Client::Client(std::string program, bool busy, Process process)
     : program_(std::move(program)), timeout_(step_timeout()), process_(process) {
+  if (process == Process::reused) own_interpreter_ = OwnInterpreter::borrow(program_);
+  if (own_interpreter_) return;
   std::erase_if(idle, [&](const IdleProcess& one) {
     return one.program != program_ || !one.connection->is_ours();
   });
@@ -89,19 +113,8 @@ JsonTree Client::ask(std::string command, const CallHandler& handle) {
 }
 
 JsonTree Client::ask(std::string command, const CallHandler& handle, const LineReader& read) {
-  if (is_library_ && process_ == Process::reused &&
-      connection_->count_command() == commands_before_mailbox)
-    offer_mailbox();
-  const Duration timeout = std::exchange(ready_, false) ? timeout_ : timeout_ + startup_allowance;
-  JsonTree answer = exchange_lines(std::move(command), timeout, read);
-  for (int calls = 0; answer.find("call") != nullptr; ++calls) {
-    const auto for_debugger = sim::Debugger::answer(text_at(answer, "call"));
-    if (!for_debugger && !handle) break;
-    if (calls == max_calls)
-      bad_answer("more than " + std::to_string(max_calls) + " calls; look for an endless loop");
-    answer = exchange_lines(for_debugger ? *for_debugger : handle(answer), timeout, read);
-  }
-  ready_ = true;
+  JsonTree answer = own_interpreter_ ? ask_own_interpreter(command, handle, read)
+                                     : ask_child(std::move(command), handle, read);
   if (answer.kind == JsonTree::Kind::null) return answer;
   if (const std::string error = text_at(answer, "error"); !error.empty()) {
     has_failed_ = true;
@@ -110,6 +123,27 @@ JsonTree Client::ask(std::string command, const CallHandler& handle, const LineR
                                 error, text_at(answer, "details"));
   }
   return answer;
+}
+
+JsonTree Client::ask_child(std::string command, const CallHandler& handle, const LineReader& read) {
+  if (is_library_ && process_ == Process::reused &&
+      connection_->count_command() == commands_before_mailbox)
+    offer_mailbox();
+  const Duration timeout = std::exchange(ready_, false) ? timeout_ : timeout_ + startup_allowance;
+  JsonTree answer = exchange_lines(std::move(command), timeout, read);
+  for (int calls = 0; auto result = answer_to_call(answer, calls, handle); ++calls)
+    answer = exchange_lines(*std::move(result), timeout, read);
+  ready_ = true;
+  return answer;
+}
+
+JsonTree Client::ask_own_interpreter(std::string_view command, const CallHandler& handle,
+                                     const LineReader& read) {
+  int calls = 0;
+  const auto answer_call = [&](std::string_view call) {
+    return answer_to_call(parse_answer(call, {}), calls++, handle).value();
+  };
+  return parse_answer(own_interpreter_->ask(command, timeout_, std::cref(answer_call)), read);
 }
 
 void Client::begin_turn() {
@@ -133,11 +167,7 @@ JsonTree Client::exchange_lines(std::string command, Duration timeout, const Lin
   if (!connection_->write_line(std::move(command), timeout)) report_timeout(timeout);
   const auto line = connection_->read_line(timeout);
   if (!line) report_timeout(timeout);
-  if (read && read(*line)) return {};
-  auto answer = JsonTree::parse(*line);
-  if (!answer || answer->kind != JsonTree::Kind::object)
-    bad_answer(sim::in_quotes(*line) + " is not a JSON object; write other output to stderr");
-  return *std::move(answer);
+  return parse_answer(*line, read);
 }
 
 // A program may answer SIGINT with an error whose details show where it was.

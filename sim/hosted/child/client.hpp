@@ -1,7 +1,8 @@
 // Sends commands of the step protocol (docs/reference/step_protocol.md) to a program.
 //
 // Starting an interpreter takes longer than a short run. A client therefore leaves its process to
-// the next client of the same program, unless the process has failed.
+// the next client of the same program, unless the process has failed. In a campaign's worker, one
+// client at a time needs no process (in_process.hpp).
 #pragma once
 
 #include <chrono>
@@ -19,6 +20,8 @@
 #include "sim/hosted/child/spin_policy.hpp"
 
 namespace lockstep::child {
+
+class OwnInterpreter;
 
 class Client {
  public:
@@ -46,8 +49,14 @@ class Client {
   // Whether the program is the embedded Python library, which also takes batches, short steps and a
   // mailbox. Those are not part of the step protocol, because both sides always change together.
   [[nodiscard]] bool is_library() const { return is_library_; }
+  // The process that was started, or 0 if the program runs in this one.
+  [[nodiscard]] pid_t process() const { return connection_ ? connection_->process() : 0; }
 
  private:
+  hosted::JsonTree ask_child(std::string command, const CallHandler& handle,
+                             const LineReader& read);
+  hosted::JsonTree ask_own_interpreter(std::string_view command, const CallHandler& handle,
+                                       const LineReader& read);
   hosted::JsonTree exchange_lines(std::string command, Duration timeout, const LineReader& read);
   void offer_mailbox();
   void begin_turn();
@@ -63,6 +72,7 @@ class Client {
   std::optional<SpinPolicy> spin_;
   std::chrono::steady_clock::time_point turn_start_ = std::chrono::steady_clock::now();
   Process process_;
+  std::unique_ptr<OwnInterpreter> own_interpreter_;  // in place of the connection
 };
 
 }  // namespace lockstep::child

@@ -18,6 +18,7 @@ using Groups = std::vector<std::vector<std::uint32_t>>;
 [[nodiscard]] std::string event_members(const hosted::Event& event,
                                         const hosted::Description& description);
 // A step as the arguments of the Python library's `short_step`. Empty for the rarer events.
+// REQUIRES: a request does not stand for an event of a connection.
 [[nodiscard]] std::string short_step(std::uint64_t machine, Instant now, bool with_liveness,
                                      const hosted::Event& event);
 [[nodiscard]] std::string groups_member(Groups groups);

@@ -107,6 +107,11 @@ bool has_interpreter() {
   return access(name.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(name);
 }
 
+std::string native_module() {
+  const std::string path = variable_or("LOCKSTEP_NATIVE", "");
+  return path.empty() ? find_module("lockstep-python.so").value_or("off") : path;
+}
+
 std::vector<std::string> interpreter_command(const std::string& protocol) {
   if (has_interpreter())
     return {interpreter(), "-B", unpack_package() / "_lockstep_start.py", protocol};

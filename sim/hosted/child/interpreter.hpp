@@ -17,4 +17,8 @@ namespace lockstep::child {
 // interpreter, or no folder for the package.
 [[nodiscard]] std::vector<std::string> interpreter_command(const std::string& protocol);
 
+// The path of Python's native module (native/module.cpp), or "off" if there is none. The variable
+// LOCKSTEP_NATIVE replaces it.
+[[nodiscard]] std::string native_module();
+
 }  // namespace lockstep::child

@@ -60,7 +60,10 @@ std::string packed(std::uint64_t number, const std::string& text, bool failed) {
 }  // namespace
 
 WorkerPool::WorkerPool(Work work, unsigned workers, WorkerLimits limits)
-    : work_(std::move(work)), limits_(limits), workers_(workers) {
+    : WorkerPool(std::move(work), workers, limits, {}) {}
+
+WorkerPool::WorkerPool(Work work, unsigned workers, WorkerLimits limits, Host host)
+    : work_(std::move(work)), limits_(limits), workers_(workers), host_(std::move(host)) {
   for (Worker& worker : workers_) start(worker);
 }
 
@@ -74,6 +77,7 @@ void WorkerPool::start(Worker& worker) {
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
     throw std::runtime_error(std::string("cannot make a socket: ") + std::strerror(errno));
   worker.file = ends[0];
+  worker.is_hosted = host_ != nullptr;
   worker.since = Clock::now();
   worker.process = std::make_unique<Child>([&] {
     for (const Worker& other : workers_) {
@@ -108,6 +112,13 @@ void WorkerPool::serve(int file) const {
   }
   const rlimit no_core{0, 0};
   setrlimit(RLIMIT_CORE, &no_core);
+  if (!host_) return perform_tasks(file);
+  pollfd first_task{file, POLLIN, 0};  // a worker that gets none need not start its host
+  poll(&first_task, 1, -1);
+  host_([&] { perform_tasks(file); });
+}
+
+void WorkerPool::perform_tasks(int file) const {
   TaskHeader header{};
   std::string task;
   while (receive_whole(file, reinterpret_cast<char*>(&header), sizeof header)) {
@@ -117,6 +128,7 @@ void WorkerPool::serve(int file) const {
     try {
       answer = packed(header.number, work_(task), false);
     } catch (const std::bad_alloc&) {
+      if (host_) end_worker_and_children(0);
       const std::string limit = limits_.memory ? " (a run may use up to " +
                                                      std::to_string(*limits_.memory >> 20) + " MiB)"
                                                : "";
@@ -125,6 +137,7 @@ void WorkerPool::serve(int file) const {
           "out of memory" + limit + "; use fewer nodes, a shorter duration or a smaller workload",
           true);
     } catch (const std::exception& error) {
+      if (host_) end_worker_and_children(0);
       answer = packed(header.number, error.what(), true);
     }
     if (!send_whole(file, answer)) break;
@@ -172,6 +185,15 @@ void WorkerPool::take_answers(Worker& worker) {
   }
 }
 
+void WorkerPool::repeat_without_host(Worker& worker) {
+  host_ = nullptr;
+  taken_ -= worker.tasks.size();
+  waiting_.insert(waiting_.begin(), std::make_move_iterator(worker.tasks.begin()),
+                  std::make_move_iterator(worker.tasks.end()));
+  stop(worker);
+  start(worker);
+}
+
 // Its first task is to blame; the others were not begun.
 void WorkerPool::lose(Worker& worker, WorkerAnswer::Kind kind) {
   std::deque<Task> tasks = std::move(worker.tasks);
@@ -195,6 +217,7 @@ void WorkerPool::read_from(Worker& worker) {
   char buffer[65536];
   const ssize_t got = read(worker.file, buffer, sizeof buffer);
   if (got < 0 && errno == EINTR) return;
+  if (got <= 0 && worker.is_hosted) return repeat_without_host(worker);
   if (got <= 0) return lose(worker, WorkerAnswer::Kind::died);
   worker.input.append(buffer, static_cast<std::size_t>(got));
   const auto before = worker.since;
@@ -218,6 +241,10 @@ void WorkerPool::end_the_hung() {
         limits_.patience && now - std::max(worker.since, worker.last_beat) > *limits_.patience;
     const bool slow = limits_.time_limit && now - worker.since > *limits_.time_limit;
     if (!stalled && !slow) continue;
+    if (stalled && worker.is_hosted) {
+      repeat_without_host(worker);
+      continue;
+    }
     lose(worker, WorkerAnswer::Kind::hung);
     answers_.back().progressing = !stalled;
   }

@@ -50,6 +50,10 @@ class WorkerPool {
 
   // Throws std::runtime_error when no process can be started.
   WorkerPool(Work work, unsigned workers, WorkerLimits limits);
+  // A host calls a worker's loop in a way that is faster, but reports failures less well. After the
+  // first task that throws, dies or stalls, the task is repeated, and new workers have no host.
+  using Host = std::function<void(const std::function<void()>& loop)>;
+  WorkerPool(Work work, unsigned workers, WorkerLimits limits, Host host);
   ~WorkerPool();  // ends them
   WorkerPool(const WorkerPool&) = delete;
   WorkerPool& operator=(const WorkerPool&) = delete;
@@ -80,11 +84,14 @@ class WorkerPool {
     std::unique_ptr<Heartbeat> heartbeat;
     std::uint64_t beats = 0;
     Clock::time_point last_beat;
+    bool is_hosted = false;
   };
 
   void start(Worker& worker);
   End stop(Worker& worker);
   void serve(int file) const;
+  void perform_tasks(int file) const;
+  void repeat_without_host(Worker& worker);
   void hand_out();
   void read_from(Worker& worker);
   void take_answers(Worker& worker);
@@ -97,6 +104,7 @@ class WorkerPool {
   std::deque<Task> waiting_;
   std::deque<WorkerAnswer> answers_;
   std::size_t taken_ = 0;  // tasks that workers have
+  Host host_;
 };
 
 // Many independent jobs, all of them known at the beginning.

@@ -39,6 +39,27 @@ TEST_CASE("a pool answers every task once, and is open until the last answer is 
   }
 }
 
+TEST_CASE("a task that fails under a host is repeated without one") {
+  for (const std::string failure : {"throw", "die", "hang"}) {
+    bool is_hosted = false;  // each worker has its own copy
+    const auto host = [&](const std::function<void()>& loop) {
+      is_hosted = true;
+      loop();
+    };
+    const auto perform = [&](const std::string& task) { return is_hosted ? work(task) : "plain"; };
+    WorkerPool pool(perform, 1, {.patience = failure == "hang" ? 1s : 60s}, host);
+    pool.give(1, failure);
+    pool.give(2, "a");
+    for (std::uint64_t expected = 1; expected <= 2;) {
+      const auto answer = pool.take(1s);
+      if (!answer) continue;
+      CHECK(answer->number == expected++);
+      CHECK(answer->text == "plain");
+    }
+    CHECK(pool.open() == 0);
+  }
+}
+
 TEST_CASE("a task that throws or ends its process costs itself alone") {
   WorkerPool pool(work, 2, {.patience = 60s});
   pool.give(1, "throw");

@@ -1,10 +1,8 @@
 #include <dlfcn.h>
-#include <unistd.h>
 
-#include <span>
 #include <string>
-#include <vector>
 
+#include "sim/base/process/programs.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/world/fabric/simgrid.hpp"
@@ -12,27 +10,11 @@
 namespace lockstep::sim {
 namespace {
 
-// Searches the program's library path. dlopen() would search the RUNPATH of its caller, and in a
-// sanitized program the caller is the sanitizer's library.
-std::string module_path() {
-#ifdef __GLIBC__
-  void* const program = dlopen(nullptr, RTLD_LAZY);
-  Dl_serinfo header{};
-  if (dlinfo(program, RTLD_DI_SERINFOSIZE, &header) != 0) return simgrid_module;
-  std::vector<Dl_serinfo> buffer(header.dls_size / sizeof(header) + 1, header);
-  if (dlinfo(program, RTLD_DI_SERINFO, buffer.data()) != 0) return simgrid_module;
-  for (const Dl_serpath& folder : std::span(+buffer.front().dls_serpath, header.dls_cnt)) {
-    std::string path = std::string(folder.dls_name) + '/' + simgrid_module;
-    if (access(path.c_str(), R_OK) == 0) return path;
-  }
-#endif
-  return simgrid_module;
-}
-
 const SimGridModule& loaded_simgrid(const Scenario& scenario) {
   static const SimGridModule* module = nullptr;
   if (module != nullptr) return *module;
-  void* const library = dlopen(module_path().c_str(), RTLD_NOW | RTLD_LOCAL);
+  void* const library =
+      dlopen(find_module(simgrid_module).value_or(simgrid_module).c_str(), RTLD_NOW | RTLD_LOCAL);
   void* const entry = library == nullptr ? nullptr : dlsym(library, "lockstep_simgrid");
   if (entry == nullptr) {
     const char* const why = dlerror();
@@ -49,7 +31,7 @@ const SimGridModule& loaded_simgrid(const Scenario& scenario) {
 
 bool has_simgrid_module() {
 #ifdef __GLIBC__
-  static const bool is_found = module_path() != simgrid_module;
+  static const bool is_found = find_module(simgrid_module).has_value();
   return is_found;
 #else
   return true;
