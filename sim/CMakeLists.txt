@@ -22,6 +22,7 @@ function(sim_part name)
   cmake_parse_arguments(sim COLD "" "" ${ARGN})
   add_part(${name} ${sim_UNPARSED_ARGUMENTS})
   target_link_libraries(lockstep_${name} PRIVATE ${libraries})
+  target_compile_definitions(lockstep_${name} PRIVATE LOCKSTEP_IN_LAYER)  # see scenario/format_lookup.hpp
   if(sim_COLD)
     compile_lightly(lockstep_${name})
   endif()

@@ -9,3 +9,6 @@ void lockstep_register_protocols() {
                                   .load = sim::detail::load_protocol,
                                   .run_scheduled = sim::run_scheduled});
 }
+
+// Runs before the constructors of static objects, which may already read scenarios.
+[[gnu::constructor(101)]] static void register_at_start() { lockstep_register_protocols(); }

@@ -8,6 +8,13 @@
 
 #include "sim/scenario/formats.hpp"
 
+// Code outside the layers refers to sim/cmd/registration.cpp, so that the linker takes that file
+// from the library even if the program is built without Lockstep's CMake targets.
+#ifndef LOCKSTEP_IN_LAYER
+extern "C" void lockstep_register_protocols();
+[[gnu::used]] static void (*const lockstep_registration)() = lockstep_register_protocols;
+#endif
+
 namespace lockstep::sim {
 
 // Whether a scenario's `protocol` is the path of a program, such as "ring.py", rather than a name.

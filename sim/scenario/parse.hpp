@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/format_lookup.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace lockstep::sim {
