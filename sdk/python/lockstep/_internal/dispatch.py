@@ -47,10 +47,7 @@ class Dispatcher:
         elif event == "timer_fired":
             self.fire(machine, command["timer"])
         elif event == "requested":
-            machine.request_id = command["id"]
-            reply = self.dispatch(machine, "on_request", command)
-            if reply is not None:
-                machine.reply(command["id"], reply)
+            self.request(machine, command["id"], command)
         elif event == "persisted":
             self.make_durable(machine, command["upto"])
         elif event in ("connected", "disconnected") and hasattr(machine, event):
@@ -60,6 +57,12 @@ class Dispatcher:
             machine.start()
         elif event == "recovered":
             machine.start()
+
+    def request(self, machine: Machine, request_id: str, payload: Json) -> None:
+        machine.request_id = request_id
+        reply = self.dispatch(machine, "on_request", payload)
+        if reply is not None:
+            machine.reply(request_id, reply)
 
     def recover(self, machine: Machine, records: list[Json], is_first: bool) -> None:
         if is_first:
@@ -87,23 +90,26 @@ class Dispatcher:
             runtime.held = [(record, effect) for record, effect in runtime.held if record > upto]
         machine.persisted(upto)
 
-    def short_step(self, number: int, now: int, with_liveness: bool, subject: Any, sender: int | None = None,
+    def short_step(self, number: int, now: int, with_liveness: bool, subject: Any, origin: Any = None,
                    body: Any = None) -> str:
-        """A frequent event. The subject is a message's type, a timer's label or a record's number.
+        """A frequent event. The subject is a timer's label, a record's number, or the type of a message or request.
 
+        The origin of a message is its sender, and that of a request is its ID. steps.cpp has the native twin.
         Lockstep sends `check` whenever the groups or their machines have changed, so a short step has no groups.
         """
         machine = self.machines[number]
         machine.now = now
         if determinism.installed:
             determinism.installed.follow(machine)
-        if sender is not None and subject in self.message_handlers:
+        if type(origin) is int and subject in self.message_handlers:
             codec, method = self.message_handlers[subject]
-            if sender not in self.faulty or codec.accepts(body):
+            if origin not in self.faulty or codec.accepts(body):
                 message = codec.kind(**body) if codec.is_plain else codec.decode(body)
-                getattr(self.protocol.machine, method)(machine, sender, message)
-        elif sender is not None:  # reports the unknown type
-            self.dispatch(machine, "on_message", {"type": subject, "body": body}, sender)
+                getattr(self.protocol.machine, method)(machine, origin, message)
+        elif type(origin) is int:  # reports the unknown type
+            self.dispatch(machine, "on_message", {"type": subject, "body": body}, origin)
+        elif origin is not None:
+            self.request(machine, origin, {"type": subject, "body": body})
         elif type(subject) is str:
             self.fire(machine, subject)
         else:

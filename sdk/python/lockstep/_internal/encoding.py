@@ -67,9 +67,13 @@ def converter(hint: Any, encode: bool) -> Convert:
                     "or a list, tuple, set or dict of those")
 
 
+def is_unconverted(hint: Any) -> bool:
+    return converter(hint, True) is _same
+
+
 def _union_converter(hint: Any, encode: bool) -> Convert:
     options = typing.get_args(hint)
-    if all(converter(option, encode) is _same for option in options):
+    if all(map(is_unconverted, options)):
         return _same
     if type(None) in options:
         present = converter(optional_of(hint), encode)
@@ -227,8 +231,11 @@ def codec_of(kind: Any) -> Codec:
     return Codec(kind)
 
 
+native_payload: Callable[[Any], str | None] | None = None  # set by native.py; returns None to decline
+
+
 def payload_of(value: Any) -> str:
-    return codec_of(value.__class__).payload(value)
+    return native_payload and native_payload(value) or codec_of(value.__class__).payload(value)
 
 
 class _Pairs(list[Any]):

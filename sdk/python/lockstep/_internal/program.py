@@ -16,13 +16,15 @@ from typing import TYPE_CHECKING, Any
 
 from ..adapters import Library
 from ..services import Service
-from . import determinism, registry
+from . import determinism, native, registry
 from .check_lookup import require_callable_checks, require_effective_asserts, require_executed_decorators
 from .declarations import Review
 from .description import describe
-from .encoding import Codec, Json, codec_of
+from .encoding import Codec, Json, codec_of, dumps, scan
+from .fingerprint import Refused
 from .inspector import Inspector
-from .origins import is_library_file
+from .layouts import layouts
+from .origins import PROTOCOL_MODULES, is_library_file
 from .protocol import Protocol
 from .registry import Decorated
 from .search import SearchSession
@@ -57,6 +59,7 @@ class Program:
         self.session: SearchSession | None = None
         self.decorated: list[Decorated] = []  # by the latest load()
         self.runs = 0
+        self.trees: dict[str, ast.Module] = {}  # by file, from describe()
 
     @functools.cached_property
     def service(self) -> Service:
@@ -96,6 +99,7 @@ class Program:
         registry.decorated = self.decorated = []
         registry.ready_made.clear()
         codec_of.cache_clear()
+        layouts.clear()
         module = sys.modules["__protocol__"] = types.ModuleType("__protocol__")
         module.__file__ = self.path
         self.source.exec_module(module)
@@ -113,7 +117,7 @@ class Program:
         files = {self.path, *(self.folder + name for name in imports), *(check.file for check in self.decorated)}
         if sys.flags.optimize and len(files) > 1:
             raise RuntimeError("python3 runs with -O, which removes the asserts of imported modules; drop that flag")
-        trees = {}
+        self.trees = trees = {}
         for file in sorted(file for file in files if file.lower().endswith(".py") and os.path.isfile(file)):
             with open(file, "rb") as source:
                 trees[file] = tree = ast.parse(source.read(), file)
@@ -142,6 +146,32 @@ class Program:
         protocol.checks = {purpose: dict(checks) for purpose, checks in protocol.checks.items()}
         return protocol
 
+    def respond(self, line: bytes) -> str:
+        """Answers a line of the step protocol. steps.cpp has the native twin for short steps."""
+        try:
+            answer = self.answer(scan(line.decode(), 0)[0])
+            text = answer if isinstance(answer, str) else dumps(answer or {})
+        except BaseException as error:
+            text = self.failure(error)
+        return self.with_warnings(text) if self.session and self.session.warnings else text
+
+    def failure(self, error: BaseException) -> str:
+        if isinstance(error, MemoryError) and native.module and native.module.is_hosted():
+            raise error  # the worker ends, and a child process gets a memory limit of its own
+        return dumps({"refused": str(error)} if isinstance(error, Refused) else self.report(error))
+
+    def with_warnings(self, answer: str) -> str:
+        assert self.session
+        warnings, self.session.warnings = self.session.warnings, []
+        return f'{{"warnings":{dumps(warnings)}{"" if answer == "{}" else ","}{answer[1:]}'
+
+    def describe_interpreter(self) -> Json:
+        """Follows `describe`, which has read the source of the protocol's modules."""
+        from .hosting import describe_interpreter
+        own = {name.partition(".")[0] for name in (*self.imports(), *PROTOCOL_MODULES)}
+        is_plain = self.trees and all(self.folder + file in self.trees for file in self.imports().values())
+        return describe_interpreter(self.trees.values(), own) if native.module and is_plain else {}
+
     def answer(self, command: Any) -> Json | str | None:
         if type(command) is list and self.session:
             return self.session.short_step(*command)
@@ -156,6 +186,8 @@ class Program:
             return self.validate(command)
         if op == "describe":
             return self.describe()
+        if op == "interpreter":
+            return self.describe_interpreter()
         if op in ("variables", "branch", "checked", "close"):
             return typing.cast(Json, getattr(self.isolation, "op_" + op)(command))
         if op == "break":

@@ -18,6 +18,7 @@ import sys
 import types
 from typing import Any, Callable, Iterable
 
+from . import native
 from .origins import PROTOCOL_MODULES, is_library_module
 
 STATELESS_MODULES = {"__future__", "base64", "bisect", "collections", "copy", "dataclasses", "enum", "functools",
@@ -99,7 +100,11 @@ class _Snapshot:
         return _entries(self.dicts) + gc.get_referents(*self.others)
 
     def is_current(self) -> bool:
-        return self.sizes == list(map(len, self.sized)) and _identical(self.initial, self.references())
+        if self.sizes != list(map(len, self.sized)):
+            return False
+        if native.module:
+            return bool(native.module.has_references(self.dicts, self.others, self.initial))
+        return _identical(self.initial, self.references())
 
     def add(self, value: Any) -> Iterable[Any]:
         """Includes the value in the snapshot, and returns the objects that must be included too."""

@@ -8,37 +8,49 @@ import signal
 import sys
 from typing import Any, Callable
 
-from . import determinism
-from .encoding import Json, dumps, scan
-from .fingerprint import Refused
+from . import determinism, native
+from .encoding import dumps, scan
 from .program import Program
+
+
+class _Pipes:
+    """The connection of a child process to Lockstep, until a mailbox takes its place."""
+
+    def __init__(self) -> None:
+        self.commands, self.answers = open(os.dup(0), "rb"), open(os.dup(1), "wb")
+        self.exchange: Callable[[str], bytes] = self.through_pipes  # sends a line, and waits for the next
+        signal.signal(signal.SIGINT, signal.default_int_handler)  # Lockstep interrupts an endless loop
+
+    def through_pipes(self, answer: str) -> bytes:
+        self.answers.write(f"{answer}\n".encode())
+        self.answers.flush()
+        return self.commands.readline()
+
+    def accept_mailbox(self, invitation: bytes) -> str:
+        try:
+            from .mailbox import accept
+            self.exchange = accept(scan(invitation.decode(), 0)[0], self.commands, self.answers)
+        except (AttributeError, ImportError, OSError, TypeError) as error:  # the pipes are only slower
+            return dumps({"accepted": False, "reason": str(error)})
+        return dumps({"accepted": True})
+
+    def serve(self, program: Program) -> None:
+        line = self.commands.readline()
+        while line:
+            answer = self.accept_mailbox(line) if line.startswith(b'{"op":"mailbox"') else program.respond(line)
+            line = self.exchange(answer)
 
 
 def serve(path: str) -> None:
     """Speaks the step protocol on stdin and stdout for the protocol in this file. print() goes to stderr."""
-    commands, answers = open(os.dup(0), "rb"), open(os.dup(1), "wb")
+    native.install(Program)
+    pipes = None if native.module and native.module.is_hosted() else _Pipes()
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
     os.dup2(2, 1)
     sys.stdout = sys.stderr
-    signal.signal(signal.SIGINT, signal.default_int_handler)  # Lockstep interrupts an endless loop
-
-    def through_pipes(answer: str) -> bytes:
-        answers.write(f"{answer}\n".encode())
-        answers.flush()
-        return commands.readline()
-
-    exchange: Callable[[str], bytes] = through_pipes
-
-    def accept_mailbox(invitation: Json) -> Json:
-        nonlocal exchange
-        try:
-            from .mailbox import accept
-            exchange = accept(invitation, commands, answers)
-        except (AttributeError, ImportError, OSError, TypeError) as error:  # the pipes are only slower
-            return {"accepted": False, "reason": str(error)}
-        return {"accepted": True}
 
     def call(name: str, payload: str) -> Any:
+        exchange = pipes.exchange if pipes else native.module.call_host
         return scan(exchange(f'{{"call":"{name}",{payload}}}').decode(), 0)[0]["result"]
 
     determinism.is_simulated = True
@@ -47,20 +59,7 @@ def serve(path: str) -> None:
     if not os.environ.get("PYTHONBREAKPOINT"):
         setattr(sys, "breakpointhook", lambda *, header=None: program.debugger.enter(sys._getframe(1), header))
     gc.freeze()  # spares the collector the objects of this library and of Python's
-    line = commands.readline()
-    while line:
-        try:
-            command = scan(line.decode(), 0)[0]
-            if type(command) is list and program.session:
-                text = program.session.short_step(*command)
-            else:
-                answer = accept_mailbox(command) if command["op"] == "mailbox" else program.answer(command)
-                text = answer if isinstance(answer, str) else dumps(answer or {})
-        except Refused as error:
-            text = dumps({"refused": str(error)})
-        except BaseException as error:
-            text = dumps(program.report(error))
-        if program.session and (warnings := program.session.warnings):
-            text = f'{{"warnings":{dumps(warnings)}{"" if text == "{}" else ","}{text[1:]}'
-            warnings.clear()
-        line = exchange(text)
+    if pipes:
+        pipes.serve(program)
+    else:
+        native.module.serve_host(program)

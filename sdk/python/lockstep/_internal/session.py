@@ -43,12 +43,16 @@ class Session(Dispatcher):
         self.warnings: list[str] = []  # for the next answer
         self.long_timers: set[str] = set()
         self.running: dict[int, Machine] = {}  # by node: the machines that the checks see
-        self.cluster: Cluster[Machine] = Cluster(self, [])
         self.groups: list[Cluster[Machine]] = []  # of the latest check of liveness
         self.message_writers = {codec.kind: codec.payload for codec, _ in self.message_handlers.values()}
         self.notices: dict[type, list[Notice[Any]]] = {}
         self.unviolated = dict(protocol.checks["invariant"]) if command["checks"] else {}
         self.uncovered = dict(protocol.checks["sometimes"]) if command["checks"] else {}
+
+    @functools.cached_property
+    def cluster(self) -> Cluster[Machine]:
+        """Made when a check needs it, so that the start of many nodes takes linear time."""
+        return self.group(sorted(self.running))
 
     def warn(self, text: str) -> None:
         if text not in self.warned:
@@ -103,13 +107,13 @@ class Session(Dispatcher):
     def op_observe(self, command: Json) -> None:
         machine = self.machines[command["machine"]]
         self.running[machine.id] = machine
-        self.cluster = self.group(sorted(self.running))
+        vars(self).pop("cluster", None)
 
     def op_destroy(self, command: Json) -> Json | None:
         machine = self.machines.pop(command["machine"])
         if self.running.get(machine.id) is machine:
             del self.running[machine.id]
-            self.cluster = self.group(sorted(self.running))
+            vars(self).pop("cluster", None)
         return {"violations": self.violated_invariants(self.unviolated)} if "crashed" in command else None
 
     def group(self, nodes: list[int]) -> Cluster[Machine]:
@@ -123,7 +127,7 @@ class Session(Dispatcher):
         return self.result(machine, "groups" in command)
 
     def result(self, machine: Any, with_liveness: bool) -> str:
-        """Runs the checks after a step. Builds the answer as text, in the form that plain_step.hpp reads fastest."""
+        """The answer to a step, in the form that plain_step.hpp reads fastest. steps.cpp has the native twin."""
         runtime = machine._lockstep
         answer = f'{{"effects":[{",".join(runtime.effects)}]'
         runtime.effects.clear()
@@ -137,6 +141,11 @@ class Session(Dispatcher):
             answer += f',"released":{runtime.released}'
         if runtime.noticed is not None:  # op_judge checks the copies
             return answer + "}"
+        return f"{answer}{self.after_step(machine, with_liveness)}}}"
+
+    def after_step(self, machine: Any, with_liveness: bool) -> str:
+        """Runs the checks, and returns the answer's members for them and for the trace."""
+        answer = ""
         if self.traced:
             hidden = {*RESERVED_ATTRIBUTES, *(["folder"] if getattr(machine, "folders", None) is True else [])}
             answer += ',"state":' + quote(" ".join([f"{name}={brief(value)}" for name, value in vars(machine).items()
@@ -147,12 +156,12 @@ class Session(Dispatcher):
             if (result := self.uncovered[name](self.cluster)) and is_met(name, result):
                 self.uncovered = {key: other for key, other in self.uncovered.items() if key != name}
         if not with_liveness:
-            return answer + "}"
+            return answer
         if not (found := self.unsettled()):
-            return answer + ',"unsettled":null}'
+            return answer + ',"unsettled":null'
         if "notices" in found:
-            return f'{answer},"unsettled":{dumps(found)}}}'
-        return f'{answer},"unsettled":{{"rule":{quote(found["rule"])},"text":{quote(found["text"])}}}}}'
+            return f'{answer},"unsettled":{dumps(found)}'
+        return f'{answer},"unsettled":{{"rule":{quote(found["rule"])},"text":{quote(found["text"])}}}'
 
     def violations(self, checks: Json) -> list[Json]:
         """Runs the checks, and removes those that fail."""

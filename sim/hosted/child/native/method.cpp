@@ -34,9 +34,10 @@ PyObject* call_method_object(PyObject* self, PyObject* arguments, PyObject* keyw
   return may_decline() ? PyObject_Call(method_in(self).twin, arguments, keywords) : nullptr;
 }
 
-PyObject* bind_method_object(PyObject* self, PyObject* instance, PyObject*) noexcept {
-  if (instance == nullptr || instance == Py_None) return Ref::to(method_in(self).twin).release();
-  return call(library.bind, method_in(self).twin, instance).release();
+PyObject* bind_method_object(PyObject* self, PyObject* instance, PyObject* owner) noexcept {
+  PyObject* const twin = method_in(self).twin;
+  return reinterpret_cast<descrgetfunc>(PyType_GetSlot(Py_TYPE(twin), Py_tp_descr_get))(
+      twin, instance, owner);
 }
 
 PyObject* attribute_of_twin(PyObject* self, PyObject* name) noexcept {
