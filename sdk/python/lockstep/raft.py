@@ -4,6 +4,7 @@ See docs/reference/libraries.md.
 """
 
 import dataclasses
+import itertools
 from typing import Any, Iterable
 
 from .machine import Machine
@@ -99,14 +100,21 @@ class Reporter:
                snapshot: tuple[int, int] | None = None) -> None:
         """Emits what has changed. `log` has (index, term, value); `snapshot` is the (index, term) before it."""
         self.report_log({index: (its_term, value) for index, its_term, value in log}, snapshot)
+        # Most steps change nothing, and comparing fields is several times as fast as making and comparing a notice.
+        latest = self.latest.get
         if voters is not None:
-            self.emit("members", MembersChanged(voters_index, sorted(voters), sorted(outgoing)))
-        self.emit("commit", Committed(commit, term))
-        self.emit("applied", Applied(applied))
-        if vote:
+            members = (voters_index, sorted(voters), sorted(outgoing))
+            if type(old := latest("members")) is not MembersChanged or (old.index, old.voters, old.outgoing) != members:
+                self.emit("members", MembersChanged(*members))
+        if type(old := latest("commit")) is not Committed or old.index != commit or old.term != term:
+            self.emit("commit", Committed(commit, term))
+        if type(old := latest("applied")) is not Applied or old.index != applied:
+            self.emit("applied", Applied(applied))
+        if vote and (type(old := latest("vote")) is not Voted or old.term != term or old.candidate != vote):
             self.emit("vote", Voted(term, vote))
         if is_leader:
-            self.emit("leader", Elected(term))
+            if type(old := latest("leader")) is not Elected or old.term != term:
+                self.emit("leader", Elected(term))
             for follower, (following, match) in (progress or {}).items():
                 self.emit(follower, Progress(term, follower, following, match))
 
@@ -118,17 +126,20 @@ class Reporter:
 
     def report_log(self, log: dict[int, tuple[int, Any]], snapshot: tuple[int, int] | None) -> None:
         """Emits the changes of the log, which has the term and value at each index."""
-        known, notify = self.log, self.machine.notify
+        known = self.log
+        if snapshot is None and (1 in log or not log) and log == known:
+            self.log = log
+            return
         if snapshot is None and (first := min(log, default=0)) > 1:
             snapshot = (first, log[first][0])
         base = snapshot[0] if snapshot else 0
         if snapshot and base > 0 and known.get(base, (None,))[0] != snapshot[1]:
-            notify(SnapshotInstalled(*snapshot))
+            self.machine.notify(SnapshotInstalled(*snapshot))
             known = {}
-        changed = next((index for index in log if known.get(index) != log[index]), None)
-        if changed is not None:
+        if not log.items() <= known.items():
+            changed = next(itertools.filterfalse(known.items().__contains__, log.items()))[0]
             for index in range(changed, max(log) + 1):
-                notify(Appended(index, *log[index]))
+                self.machine.notify(Appended(index, *log[index]))
         elif max(known, default=0) > (last := max(log, default=base)):
-            notify(Truncated(last + 1))
+            self.machine.notify(Truncated(last + 1))
         self.log = {snapshot[0]: (snapshot[1], None)} | log if snapshot else log

@@ -28,6 +28,7 @@ COLLECTIONS = (list, tuple, set, frozenset, dict)
 CONTAINERS = (list, set, dict, collections.deque, collections.defaultdict, collections.Counter,
               collections.OrderedDict)
 KINDS: dict[Any, str] = {int: "integer", bool: "boolean", str: "text", Duration: "duration", NodeId: "node"}
+native: Any = None  # the native module, once native.py has loaded it
 
 
 def dumps(value: Any) -> str:
@@ -185,6 +186,8 @@ class Codec:
 
     def accepts(self, body: Json) -> bool:
         try:
+            if native and native.decode(self.kind, dumps(body), True) is not None:
+                return True
             return _has_type(self.decode(body), self.kind)
         except (AttributeError, LookupError, TypeError, ValueError):
             return False
@@ -231,11 +234,8 @@ def codec_of(kind: Any) -> Codec:
     return Codec(kind)
 
 
-native_payload: Callable[[Any], str | None] | None = None  # set by native.py; returns None to decline
-
-
 def payload_of(value: Any) -> str:
-    return native_payload and native_payload(value) or codec_of(value.__class__).payload(value)
+    return native and native.payload(value) or codec_of(value.__class__).payload(value)
 
 
 class _Pairs(list[Any]):

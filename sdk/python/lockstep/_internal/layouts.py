@@ -27,7 +27,7 @@ Shape = tuple[Any, ...]
  _MEMBERS,  # the shape of the values
  _PAIRS,  # the shapes of the keys and of the values
  _BYTES,
- _ENUMERATION,  # the enum
+ _ENUMERATION,  # the members by name
  ) = range(13)
 _COLLECTIONS = {list: _LIST, tuple: _TUPLE, set: _SET, frozenset: _FROZENSET}
 
@@ -53,7 +53,9 @@ def _shape_of(hint: Any) -> Shape:
     if dataclasses.is_dataclass(origin):
         return _RECORD, origin
     if isinstance(origin, enum.EnumMeta):
-        return _ENUMERATION, hint
+        if type(origin) is not enum.EnumMeta or [one for one in hint.__mro__ if "name" in vars(one)] != [enum.Enum]:
+            raise TypeError(f"{hint} may name its members in its own way")
+        return _ENUMERATION, dict(hint.__members__)
     if origin in (typing.Union, types.UnionType):
         if type(None) in arguments:
             return _OPTIONAL, _shape_of(optional_of(hint))

@@ -6,6 +6,7 @@ same answers, byte for byte, so a missing module costs only time.
 
 from __future__ import annotations
 
+import enum
 import importlib.machinery
 import os
 from typing import Any
@@ -30,7 +31,7 @@ def load(path: str) -> Any:
     loaded = loader.create_module(importlib.machinery.ModuleSpec(loader.name, loader, origin=path))
     if getattr(loaded, "VERSION", None) != VERSION:
         raise ImportError(f"{path} belongs to another version of Lockstep")
-    loaded.configure(layouts, encoding.dumps, encoding.scan, copying.copy_of, Notice, determinism, getattr)
+    loaded.configure(layouts, encoding.dumps, encoding.scan, copying.copy_of, Notice, determinism, getattr, enum.Enum)
     return loaded
 
 
@@ -50,4 +51,4 @@ def install(program: type[Any]) -> None:
         for name in names:
             setattr(owner, name, module.method(vars(owner)[name]))
     setattr(Machine, "peers", property(module.method(vars(Machine)["peers"].fget)))
-    encoding.native_payload = module.payload
+    encoding.native = module

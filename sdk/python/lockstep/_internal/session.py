@@ -30,10 +30,12 @@ class Session(Dispatcher):
     """The machines and checks of one run. Each method `op_NAME` answers the command NAME."""
 
     def __init__(self, protocol: Protocol, command: Json, call: Call, inspector: Inspector | None) -> None:
-        protocol = client_protocol(protocol) if command.get("clients") else protocol
+        is_client = command.get("clients", False)
+        protocol = client_protocol(protocol) if is_client else protocol
         super().__init__(protocol)
         self.uncached_call = call
-        self.call: Call = functools.lru_cache(maxsize=4096)(call)  # all nodes verify the same signatures
+        # All nodes verify the same signatures.
+        self.call: Call = functools.lru_cache(maxsize=4096)(call) if protocol.byzantine or is_client else call
         self.signed: set[str] = set()  # recent results of sign(), which are known to be valid
         self.leaders: tuple[list[NodeId], list[NodeId]] = ([], [])
         self.nodes = tuple(map(NodeId, range(1, command["nodes"] + 1)))

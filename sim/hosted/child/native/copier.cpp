@@ -8,15 +8,16 @@
 namespace lockstep::child::native {
 namespace {
 
-bool is_scalar(PyObject* value) {
+bool is_constant(PyObject* value) {
   return PyLong_CheckExact(value) || PyUnicode_CheckExact(value) || value == Py_None ||
-         PyBool_Check(value) || PyFloat_CheckExact(value) || PyBytes_CheckExact(value);
+         PyBool_Check(value) || PyFloat_CheckExact(value) || PyBytes_CheckExact(value) ||
+         PyObject_TypeCheck(value, reinterpret_cast<PyTypeObject*>(library.enumeration));
 }
 
 class Copier {
  public:
   Ref copy(PyObject* value, int depth) {
-    if (is_scalar(value)) return Ref::to(value);
+    if (is_constant(value)) return Ref::to(value);
     if (depth > max_depth) return {};
     Ref copied = Items(value).is_valid()    ? sequence(value, depth + 1)
                  : PyDict_CheckExact(value) ? dict(value, depth + 1)

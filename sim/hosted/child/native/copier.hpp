@@ -5,8 +5,8 @@
 
 namespace lockstep::child::native {
 
-// Takes scalars, lists, tuples, dicts and dataclasses. Declines a value that refers to one of its
-// parts twice, because the copy would have to do the same.
+// Takes scalars, enums, lists, tuples, dicts and dataclasses. Declines a value that refers to one
+// of its parts twice, because the copy would have to do the same.
 [[nodiscard]] Ref copy_of(PyObject* value);
 
 }  // namespace lockstep::child::native

@@ -23,7 +23,7 @@ bool make_constants() {
       {&library.machines, "machines"},
       {&library.message_handlers, "message_handlers"},
       {&library.message_writers, "message_writers"},
-      {&library.name, "name"},
+      {&library.name, "_name_"},
       {&library.node, "node"},
       {&library.nodes, "nodes"},
       {&library.noticed, "noticed"},

@@ -44,7 +44,7 @@ using Arguments = std::span<PyObject* const>;
 // These objects live as long as the interpreter.
 struct Library {
   // The arguments of configure(), which _internal/native.py calls.
-  PyObject *layouts, *dumps, *scan, *copy_of, *notice, *determinism, *getattr;
+  PyObject *layouts, *dumps, *scan, *copy_of, *notice, *determinism, *getattr, *enumeration;
   PyObject *zero, *no_arguments, *method_type;
 
   // The names of attributes.

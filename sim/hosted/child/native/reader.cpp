@@ -135,10 +135,7 @@ Ref Reader::shaped(Shape shape, int depth) {
     case Shape::Kind::pairs: return pairs(shape, depth + 1);
     case Shape::Kind::bytes:
       return call_method(as_object(&PyBytes_Type), library.fromhex, string());
-    case Shape::Kind::enumeration: {
-      const Ref name = string();
-      return Ref(name ? PyObject_GetItem(shape.part(0), name) : nullptr);
-    }
+    case Shape::Kind::enumeration: return entry(shape.part(0), string());
   }
   return {};
 }
