@@ -95,6 +95,28 @@ class Package(Project):
         subprocess.run([sys.executable, "-Bc", calls], cwd=self.folder / "ring", check=True,
                        env=self.environment | {"LOCKSTEP_PROGRAM": PROGRAM})
 
+    def test_a_checkout_without_a_current_simulator_builds_one(self):
+        shutil.copytree(ROOT / "sdk/python", self.folder / "sdk/python", ignore=shutil.ignore_patterns("__pycache__"))
+        (self.folder / "build").mkdir()
+        (self.folder / "build/.configured").touch()
+        self.write("lockstep", f'#!/bin/bash\necho building >&"$_LOCKSTEP_PROGRESS"\nexec "{PROGRAM}" "$@"\n')
+        (self.folder / "lockstep").chmod(0o755)
+        self.write("raft.json", '{"format": 1, "title": "t", "protocol": "raft", "duration": "2 s"}')
+        environment = {key: value for key, value in self.environment.items() if key != "LOCKSTEP_PROGRAM"}
+
+        def builds():
+            calls = "import lockstep; assert lockstep.run('raft.json', fabric='loop').verdict == 'pass'"
+            done = subprocess.run([sys.executable, "-Bc", calls], cwd=self.folder, capture_output=True, text=True,
+                                  env=environment | {"PYTHONPATH": f"{self.folder}/sdk/python"})
+            self.assertEqual(done.returncode, 0, done.stderr)
+            return "building" in done.stderr
+
+        self.assertTrue(builds())
+        (self.folder / "build/lockstep").symlink_to(PROGRAM)
+        self.assertFalse(builds())
+        (self.folder / "build/.outdated-lockstep").touch()
+        self.assertTrue(builds())
+
     def test_the_installed_package_finds_shrinks_and_repeats_a_bug(self):
         site.addsitedir(self.site)
         self.enterContext(mock.patch.dict(os.environ, self.environment))

@@ -119,6 +119,7 @@ BAD_TREES = [
     ("simulator layers", {**ROOMS, "sim/base/a_test.cpp": '#include "sim/world/world.hpp"\n'}),
     ("simulator layers", {**ROOMS, "sim/world/a.cpp": '#include "sim/other/a.hpp"\n'}),
     ("simulator layers", {**ROOMS, "sim/other/a.cpp": ""}),
+    ("protocol in engine", {"sim/cmd/a.cpp": '#include "sim/protocols/raft/format.hpp"\n'}),
     ("moved header", {"tools/cmake/public_headers.txt": "sim/a.hpp sim/b.hpp\n", "sim/c.cpp": '#include "sim/a.hpp"\n'}),
     ("table of rooms", {**ROOMS, "plots/a.cpp": ""}),
     ("table of rooms", {path: text for path, text in ROOMS.items() if path != "net/n.cpp"}),
@@ -129,6 +130,7 @@ BAD_TREES = [
 ]
 
 GOOD_TREES = [
+    {"sim/protocols/store/a.cpp": '#include "sim/protocols/raft/format.hpp"\n'},
     {**ROOMS, "sim/world/a.cpp": '#include "sim/base/a.hpp"\n#include "sim/world/faults/b.hpp"\n'},
     {**ROOMS, "node/harness/a.cpp": '#include "sim/world/a.hpp"\n#include "node/config/b.hpp"\n'},
     {**ROOMS, "property_tests/storage/a.cpp": '#include "net/storage/log_store.hpp"\n'},

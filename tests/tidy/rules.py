@@ -214,6 +214,15 @@ def simulator_layers(sources):
                                        "move what is shared into the lower layer")
 
 
+@rule
+def protocol_in_engine(source):
+    if source.room != "sim" or source.path.startswith("sim/protocols/"):
+        return
+    for number, path, _ in source.includes:
+        if path.startswith("sim/protocols/"):
+            yield number, f"only sim/protocols includes \"{path}\": reach the protocol through sim/world/protocol.hpp"
+
+
 @tree_rule
 def moved_header(sources):
     """Forwarding headers are for users. Our own code would bypass the layers with them."""
