@@ -93,7 +93,7 @@ class Reuse(Project):
         """For each definition, expression and statement: the numbers of different results and of loads."""
         self.write("helper.py", "items = []\n")
         for index, case in enumerate(cases):
-            self.write(f"p{index}.py", PROBE % case)
+            self.write(f"p{index}.py", (PROBE % case).replace("global x", "" if case[2] == "pass" else "global x"))
         environment = os.environ | {"PYTHONPATH": f"{ROOT}/sdk/python:{self.folder}"}
         files = [self.folder / f"p{index}.py" for index in range(len(cases))]
         lines = subprocess.check_output([sys.executable, "-B", "-c", RUNS, *files], env=environment).splitlines()
@@ -106,6 +106,11 @@ class Reuse(Project):
             ("from typing import NamedTuple, Optional\nclass P(NamedTuple): a: Optional[int]", "P(1)", "pass"),
             ("from collections import Counter, deque\nfrom hashlib import sha256", "Counter('a')", "pass"),
             ("from lockstep import *\nfrom lockstep.services import Get, Register\nx = Register(Get)", "1", "pass"),
+            ("x = {1, 2}", "1 in x", "pass"),
+            ("import functools\n@functools.cache\ndef f(): return []", "f()", "f().append(1)"),
+            ("import abc\nclass A(abc.ABC): pass", "isinstance(1, A)", "pass"),
+            ("import logging, os, random, sys\nlog = logging.getLogger('p')", "random.Random(1).random()",
+             "log.info(1)"),
         ]):
             self.assertEqual(counts, [1, 4], case)
 
@@ -126,6 +131,12 @@ class Reuse(Project):
             ("import hashlib\nx = hashlib.sha256()", "x.digest()", "x.update(b'a')"),
             ("from random import seed\nseed(1)\ndel seed\ndef f():\n import random\n return random.random()",
              "f()", "pass"),
+            ("import random\ndef f(): random.seed(1)\nf()", "random.random()", "pass"),
+            ("import os\nos.environ['N'] = ''", "os.environ['N']", "os.environ['N'] += 'x'"),
+            ("import sys\nsys.a = []", "sys.a", "sys.a.append(1)"),
+            ("import logging\nx = logging.getLogger('p')\nx.a = []", "x.a", "x.a.append(1)"),
+            ("import abc\nclass A(abc.ABC): pass", "isinstance(1, A)", "A.register(int)"),
+            ("x = {0, 8}", "x", "x.update(range(99)); x.intersection_update({0, 8}); x.remove(0); x.add(0)"),
             ("import helper", "helper.items", "helper.items.append(1)"),
             ("def f():\n import helper\n return helper.items", "f()", "f().append(1)"),
             ("import math\nmath.n = 0", "math.n", "math.n += 1"),

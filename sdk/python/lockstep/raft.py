@@ -101,7 +101,7 @@ class Reporter:
         """Emits what has changed. `log` has (index, term, value); `snapshot` is the (index, term) before it."""
         self.report_log({index: (its_term, value) for index, its_term, value in log}, snapshot)
         # Most steps change nothing, and comparing fields is several times as fast as making and comparing a notice.
-        latest = self.latest.get
+        latest: Any = self.latest.get
         if voters is not None:
             members = (voters_index, sorted(voters), sorted(outgoing))
             if type(old := latest("members")) is not MembersChanged or (old.index, old.voters, old.outgoing) != members:

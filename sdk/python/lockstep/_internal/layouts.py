@@ -81,7 +81,7 @@ def _only_stores_fields(codec: Codec) -> bool:
             and not any(hasattr(kind, hook) for hook in ("__post_init__", "__del__"))
             and type(kind) in (type, abc.ABCMeta) and kind.__new__ is object.__new__
             and (options.frozen or kind.__setattr__ is object.__setattr__)
-            and all(type(one) is types.MemberDescriptorType or not hasattr(one, "__set__") for one in defaults))
+            and all(isinstance(one, types.MemberDescriptorType) or not hasattr(one, "__set__") for one in defaults))
 
 
 def _layout_of(kind: Any) -> Shape | None:

@@ -18,6 +18,7 @@ from .layouts import layouts
 from .session import Session
 
 VERSION = 1  # as in module.cpp
+_NAME = "_lockstep_native"
 _METHODS = {Machine: ("send", "send_when_durable", "set_timer", "cancel_timer", "persist", "reply", "notify"),
             Session: ("result",)}
 
@@ -27,8 +28,8 @@ problem = "it was not asked for"  # why there is no module
 
 def load(path: str) -> Any:
     """Raises ImportError. The module's functions payload(), decode() and copy() return None to decline."""
-    loader = importlib.machinery.ExtensionFileLoader("_lockstep_native", path)
-    loaded = loader.create_module(importlib.machinery.ModuleSpec(loader.name, loader, origin=path))
+    loader = importlib.machinery.ExtensionFileLoader(_NAME, path)
+    loaded: Any = loader.create_module(importlib.machinery.ModuleSpec(_NAME, loader, origin=path))
     if getattr(loaded, "VERSION", None) != VERSION:
         raise ImportError(f"{path} belongs to another version of Lockstep")
     loaded.configure(layouts, encoding.dumps, encoding.scan, copying.copy_of, Notice, determinism, getattr, enum.Enum)

@@ -117,7 +117,8 @@ class Program:
         files = {self.path, *(self.folder + name for name in imports), *(check.file for check in self.decorated)}
         if sys.flags.optimize and len(files) > 1:
             raise RuntimeError("python3 runs with -O, which removes the asserts of imported modules; drop that flag")
-        self.trees = trees = {}
+        trees = self.trees
+        trees.clear()
         for file in sorted(file for file in files if file.lower().endswith(".py") and os.path.isfile(file)):
             with open(file, "rb") as source:
                 trees[file] = tree = ast.parse(source.read(), file)
@@ -136,7 +137,8 @@ class Program:
     def loader(self) -> Loader:
         from .reuse import Loader
         return Loader(self.load, lambda: ({name: sys.modules[name] for name in ("__protocol__", *self.imports())},
-                                          [check.function for check in self.decorated]))
+                                          [check.function for check in self.decorated]),
+                      lambda: not self.isolation.op_variables({})["may_share"])
 
     def fresh_protocol(self) -> Protocol:
         """As load(), but faster in a series of runs. The caller may change the protocol's table of checks."""

@@ -34,8 +34,9 @@ class Session(Dispatcher):
         protocol = client_protocol(protocol) if is_client else protocol
         super().__init__(protocol)
         self.uncached_call = call
-        # All nodes verify the same signatures.
-        self.call: Call = functools.lru_cache(maxsize=4096)(call) if protocol.byzantine or is_client else call
+        self.call: Call = call
+        if protocol.byzantine or is_client:  # all nodes verify the same signatures
+            self.call = functools.lru_cache(maxsize=4096)(call)
         self.signed: set[str] = set()  # recent results of sign(), which are known to be valid
         self.leaders: tuple[list[NodeId], list[NodeId]] = ([], [])
         self.nodes = tuple(map(NodeId, range(1, command["nodes"] + 1)))
