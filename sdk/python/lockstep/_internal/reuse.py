@@ -7,6 +7,7 @@ own modules, and if every object in those modules is exactly as the load left it
 from __future__ import annotations
 
 import ast
+import builtins
 import collections
 import copyreg
 import functools
@@ -16,6 +17,7 @@ import operator
 import re
 import sys
 import types
+import typing
 from typing import Any, Callable, Iterable
 
 from . import native
@@ -27,11 +29,13 @@ STATELESS_MODULES = {"__future__", "base64", "bisect", "collections", "copy", "d
 ESCAPES = {"__builtins__", "__del__", "__import__", "__subclasses__", "breakpoint", "eval", "exec", "open"}
 CONSTANTS = {type(None), type(...), bool, bytes, complex, float, int, object, range, str, re.Pattern, types.CodeType,
              types.GetSetDescriptorType, types.MemberDescriptorType, types.MethodDescriptorType,
-             types.WrapperDescriptorType, type(vars(collections.namedtuple("Pair", "first"))["first"])}
+             types.WrapperDescriptorType, type(vars(collections.namedtuple("Pair", "first"))["first"]),
+             type(getattr(typing, "NoDefault", None)), getattr(builtins, "sentinel", object)}
 # The garbage collector sees the whole state of these. A set is missing because its order depends on its history.
 _TRANSPARENT = {classmethod, dict, frozenset, list, property, staticmethod, tuple, functools.partial,
                 types.BuiltinFunctionType, types.CellType, types.DynamicClassAttribute, types.GenericAlias,
-                types.MappingProxyType, types.MethodType, types.UnionType, *CONSTANTS}
+                types.MappingProxyType, types.MethodType, types.UnionType, getattr(builtins, "frozendict", dict),
+                *CONSTANTS}
 _TRANSPARENT_MODULES = {"dataclasses", "enum", "typing"}
 # A load may call these too. Calling them again would reset nothing on which a machine's behaviour depends.
 _CALLABLE_MODULES = {*STATELESS_MODULES, "abc", "builtins", "frozen_importlib", "importlib", "logging"}
