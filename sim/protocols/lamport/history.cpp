@@ -7,7 +7,7 @@ namespace lockstep::sim {
 
 void LamportRules::append_to(std::string& key) const {
   const auto& [mode, vector_clocks, nodes, rosters, lost, dropped, stamps, places, order, answered,
-               quiet, broken, unreported] = *this;
+               quiet, broken, has_compared, unreported] = *this;
   append_key(key, rosters, lost, dropped, stamps, places, order, answered);
   for (const auto& [time, this_step, issued, writes, folder, durable, delivered, length] : nodes) {
     append_key(key, time, this_step, issued, folder, durable, delivered, length, writes.size());
