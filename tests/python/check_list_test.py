@@ -218,21 +218,22 @@ class BuiltInRules(Project):
 
     def test_leases_need_true_clocks(self):
         jump = [{"at": "1 s", "clock": {"who": "n1", "jump": "1 ms"}}]
+        leases = {"reads": "lease", "members": 3}
         for protocol in "raft", "store", "raft_and_flood":
             self.assertNotIn("stale lease", self.listed(protocol))
-        self.assertTrue(self.listed("raft", config={"reads": "lease"})["stale lease"])
-        self.assertFalse(self.listed("raft", config={"reads": "lease"}, faults=jump)["stale lease"])
+        self.assertTrue(self.listed("raft", config=leases)["stale lease"])
+        self.assertFalse(self.listed("raft", config=leases, faults=jump)["stale lease"])
         self.assertFalse(self.listed("store", faults=jump)["lease time lost"])
         self.assertTrue(self.listed("advanced_bully")["leases overlap"])
         self.assertFalse(self.listed("advanced_bully", faults=jump)["leases overlap"])
 
     def test_progress_needs_requests_during_a_lasting_fault(self):
         full = {"at": "1 s", "full_disk": "n1"}
-        load = {"every": "200 ms", "from": "1 s", "act": "all"}
+        load = {"every": "1 s", "from": "1 s", "act": "all"}
         self.assertNotIn("no progress", self.listed("advanced_bully"))
         self.assertFalse(self.listed("advanced_bully", faults=[full])["no progress"])
         self.assertFalse(self.listed("advanced_bully", faults=[full, load])["no progress"])
-        self.assertTrue(self.listed("advanced_bully", faults=[full, load], duration="60 s")["no progress"])
+        self.assertTrue(self.listed("advanced_bully", faults=[full, load], nodes=5, duration="200 s")["no progress"])
         self.assertFalse(self.listed("one_leader", faults=[full])["no progress"])
 
     def test_logs_must_have_been_compared(self):
