@@ -25,6 +25,44 @@ TWO_PINGS = """
         got = [value for node in cluster for value in node.got]
         return RULE
 """
+# Four nodes count to 3. Every step is known by depth 3, so the deeper clusters are judged in batches.
+COUNTERS = """
+    import os
+    from lockstep.checks import ConsensusCheck
+
+    @dataclass
+    class Decided:
+        value: int
+
+    class Counter(Machine):
+        DECLARATION
+
+        def start(self) -> None:
+            self.count = 0
+            self.set_timer("tick", 0)
+
+        @on_timer
+        def tick(self) -> None:
+            self.count += 1
+            if self.count < 3:
+                self.set_timer("tick", 0)
+            ACTION
+
+        @on_record
+        def restore(self, record: Ping) -> None:
+            pass
+
+    def counts(cluster):
+        return [node.count for node in cluster]
+
+    @invariant
+    def rule(cluster):
+        return RULE
+
+    @sometimes
+    def rare(cluster):
+        return counts(cluster) == [3, 0, 2, 1]
+"""
 
 
 class Explore(Project):
@@ -41,6 +79,37 @@ class Explore(Project):
 
     def pings(self, rule: str, handler: str = "self.got.append(message.value)", more: str = "") -> None:
         self.protocol(TWO_PINGS.replace("HANDLER", handler).replace("RULE", rule) + more)
+
+    def counters(self, rule: str, action: str = "", declaration: str = "") -> Any:
+        """Returns the arguments of a search."""
+        self.protocol(COUNTERS.replace("RULE", rule).replace("ACTION", action).replace("DECLARATION", declaration))
+        return {"keys": {"nodes": 4}, "timers": "unlimited", "syncs": "immediate", "sometimes": ["rare"]}
+
+    def test_batches_of_checks_agree_with_single_checks(self) -> None:
+        for action, declaration in (("", ""), ("self.persist(Ping())", ""),
+                                    ("if self.count == 3 and self.id < 3: self.notify(Decided(1))",
+                                     "checks = [ConsensusCheck(Decided)]")):
+            with self.subTest(action):
+                bounds = self.counters("True", action, declaration)
+                batched, single = self.search(**bounds), self.search("--depth-first", **bounds)
+                self.assertEqual([batched[key] for key in ("verdict", "states", "transitions", "checker_states")],
+                                 ["complete", single["states"], single["transitions"], single["checker_states"]])
+                found = self.finding(**self.counters("counts(cluster) != [1, 3, 0, 2]", action, declaration))
+                self.assertEqual((found["name"], sum("fired" in step for step in found["schedule"])), ("rule", 6))
+
+    def test_a_batch_of_checks_sees_notices_and_crashes(self) -> None:
+        bounds = self.counters("[one.node for one in cluster.notices(Ping)] != [3, 1, 2]",
+                               "if self.count == 2: self.notify(Ping())")
+        self.assertEqual([step[:2] for step in self.finding(**bounds)["schedule"]][-1], "n2")
+        found = self.finding(crashes=1, restarts=0, **self.counters("counts(cluster) != [2, 1, 3]"))
+        self.assertEqual(len(found["schedule"]), 7)
+
+    def test_a_check_that_fails_in_a_batch_is_traced_to_its_cluster(self) -> None:
+        for failure, text in (("1 // 0", "ZeroDivisionError"), ("os._exit(7)", "7")):
+            with self.subTest(failure):
+                found = self.finding(**self.counters(f"counts(cluster) != [1, 3, 0, 2] or {failure}"))
+                self.assertEqual((found["name"], len(found["schedule"])), ("machine failure", 6))
+                self.assertIn(text, found["text"])
 
     def test_a_vote_before_its_sync_is_found_and_drawn(self) -> None:
         self.write("p.py", ELECTION.replace("send_when_durable", "send"))

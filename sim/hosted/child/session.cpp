@@ -8,6 +8,7 @@
 #include <span>
 #include <variant>
 
+#include "sim/check/remote_checks.hpp"
 #include "sim/hosted/child/child_session.hpp"
 
 namespace lockstep::child {
@@ -150,11 +151,12 @@ class ChildMachine final : public hosted::Machine {
 
 // Checks a cluster of copies. The program keeps nothing for a fork: each command names the machines
 // that have replaced the run's own, and the copies whose steps emitted notices.
-class ForkedSession final : public hosted::Session {
+class ForkedSession final : public hosted::Session, private sim::RemoteChecks {
  public:
   ForkedSession(ChildSession& session, const JsonTree& answer)
       : session_(session), at_end_(texts_at(answer, "at_end")) {
     covered = texts_at(answer, "covered");
+    for (const std::string& one : session.observed_) machines_.push_back(one == "null" ? down : 0);
   }
 
   std::unique_ptr<hosted::Machine> make(const hosted::MachineOptions& options) override {
@@ -170,49 +172,108 @@ class ForkedSession final : public hosted::Session {
       std::erase(rules.always, rules.at_end.emplace_back(rule));
     return rules;
   }
+  sim::RemoteChecks* remote_checks() override { return has_step_checks() ? this : nullptr; }
 
   void stepped(Instant now, NodeId node, const hosted::Machine& machine, const hosted::Event&,
                const hosted::Effects& effects) override {
     const std::uint64_t number = static_cast<const ChildMachine&>(machine).number();
-    machines_[node.value() - 1] = std::to_string(number);
+    machines_[node.value() - 1] = number;
     const auto is_notice = [](const auto& one) {
       return std::holds_alternative<Notify<Payload>>(one);
     };
     if (std::any_of(effects.begin(), effects.end(), is_notice)) noticed_.push_back(number);
-    judge(now, node, "");
+    judge_step(now, node);
   }
   void crashed(Instant now, NodeId node, const hosted::Machine&) override {
-    machines_[node.value() - 1] = "null";
+    machines_[node.value() - 1] = down;
     try {
-      judge(now, node, "");
+      judge_step(now, node);
     } catch (const hosted::MachineFailed&) {
       // A check may assume that some node runs. If the program has ended, the next command fails.
-      if (std::count(machines_.begin(), machines_.end(), "null") < std::ssize(machines_)) throw;
+      if (std::count(machines_.begin(), machines_.end(), down) < std::ssize(machines_)) throw;
     }
   }
   void finished(Instant now, const hosted::ClusterView& cluster) override {
-    judge(now, nobody, "," + groups_member(cluster.groups));
+    now_ = now;
+    node_ = nobody;
+    judge("," + groups_member(cluster.groups));
   }
 
  private:
-  void judge(Instant now, NodeId node, const std::string& more) {
-    const JsonTree answer =
-        session_.ask_for_search(fmt::format(R"({{"op":"judge","machines":[{}],"noticed":{}{}}})",
-                                            fmt::join(machines_, ","), noticed_, more));
+  static constexpr std::uint64_t down = UINT64_MAX;
+
+  void skip_next() override { skips_ = true; }
+  [[nodiscard]] bool can_judge_together() const override { return session_.client_.is_library(); }
+  // Each cluster is one list: its machines, and then the copies that emitted notices. The answer
+  // leaves out the clusters for which there is nothing to report.
+  void judge_together(std::span<sim::RemoteChecks* const> copies,
+                      const std::set<std::string>& known) override {
+    const auto fork_at = [&](std::size_t i) { return static_cast<ForkedSession*>(copies[i]); };
+    std::string command = R"({"op":"judge_all","known":[)";
+    for (const std::string& name : known) append_item(command, json_string(name));
+    command += R"(],"clusters":[)";
+    for (std::size_t i = 0; i < copies.size(); ++i) {
+      append_item(command, "[");
+      append_machines(command, fork_at(i)->machines_);
+      append_machines(command, fork_at(i)->noticed_);
+      command += ']';
+    }
+    const JsonTree answer = session_.ask_for_search(command + "]}");
+    if (need_integer(answer, "judged") != std::ssize(copies))
+      bad_answer("the answer to 'judge_all' must cover every cluster");
+    for (const JsonTree& item : list_at(answer, "answers")) {
+      const std::int64_t index = need_integer(item, "cluster", 0, std::ssize(copies) - 1);
+      fork_at(static_cast<std::size_t>(index))->take_judgement(item);
+    }
+  }
+
+  static void append_item(std::string& list, std::string_view item) {
+    if (list.back() != '[') list += ',';
+    list += item;
+  }
+  static void append_machines(std::string& list, const std::vector<std::uint64_t>& numbers) {
+    for (const std::uint64_t number : numbers) {
+      const fmt::format_int digits(number);
+      append_item(list, number == down ? "null" : std::string_view(digits.data(), digits.size()));
+    }
+  }
+
+  // The library runs only the checks that it has declared.
+  [[nodiscard]] bool has_step_checks() const {
+    return !session_.client_.is_library() || !session_.description_.invariants.empty() ||
+           !session_.description_.coverage.empty();
+  }
+  void judge_step(Instant now, NodeId node) {
+    now_ = now;
+    node_ = node;
+    if (!std::exchange(skips_, false) && has_step_checks()) judge("");
+  }
+  void judge(const std::string& more) {
+    std::string command = R"({"op":"judge","machines":[)";
+    append_machines(command, machines_);
+    command += R"(],"noticed":[)";
+    append_machines(command, noticed_);
+    const JsonTree answer = session_.ask_for_search(command + "]" + more + "}");
     if (answer.find("violations") == nullptr)
       bad_answer("the answer to 'judge' needs 'violations'");
     refuse_misspelt_keys(answer, {"violations", "unsettled", "covered"});
+    take_judgement(answer);
+  }
+  void take_judgement(const JsonTree& answer) {
     for (const JsonTree& item : list_at(answer, "violations"))
-      violations.push_back({need_text(item, "rule"), need_text(item, "text"), node, now});
+      violations.push_back({need_text(item, "rule"), need_text(item, "text"), node_, now_});
     if (const JsonTree* item = member(answer, "unsettled", JsonTree::Kind::object))
-      violations.push_back({need_text(*item, "rule"), need_text(*item, "text"), node, now});
+      violations.push_back({need_text(*item, "rule"), need_text(*item, "text"), node_, now_});
     covered = texts_at(answer, "covered");
   }
 
   ChildSession& session_;
   std::vector<std::string> at_end_;
-  std::vector<std::string> machines_ = session_.observed_;  // as JSON; 0 is the run's own
+  std::vector<std::uint64_t> machines_;  // by node; 0 is the run's own
   std::vector<std::uint64_t> noticed_;
+  Instant now_;  // of the latest step
+  NodeId node_;
+  bool skips_ = false;
 };
 
 void ChildSession::crashed(Instant now, NodeId node, const hosted::Machine& machine) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/check/remote_checks.hpp"
 #include "sim/check/state_key.hpp"
 #include "sim/hosted/isolation/shared_state_check.hpp"
 #include "sim/hosted/machine.hpp"
@@ -17,6 +18,9 @@ namespace {
 
 using Inputs = CheckedRules::Inputs;
 
+// All of them must be judged within the timeout of one step.
+constexpr std::size_t max_clusters_at_once = 256;
+
 bool is_listed(const std::vector<std::string>& names, const std::string& name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
@@ -26,7 +30,7 @@ bool is_listed(const std::vector<std::string>& names, const std::string& name) {
 CheckerGraph::CheckerGraph(const Scenario& scenario, DirectedWorld& world, const NodeGraph& nodes,
                            const std::vector<Id>& initial_nodes)
     : scenario_(scenario), plan_(plan_of(scenario)), world_(world), nodes_(nodes) {
-  Entry first{world.checker(), {}, {}};
+  Entry first{world.checker()};
   if (!first.checker)
     refuse(scenario, "protocol",
            "the program cannot check copies of its machines; implement the commands 'fork' and "
@@ -39,8 +43,13 @@ CheckerGraph::CheckerGraph(const Scenario& scenario, DirectedWorld& world, const
   classify_rules(scenario);
   if (rules_.inputs != Inputs::step) {
     const bool ordered = plan_.ordered_history && rules_.inputs != Inputs::unknown;
-    first.nodes = initial_nodes;
-    first.outputs.assign(ordered ? 1 : scenario.nodes, sequences_.number({}));
+    row_ = initial_nodes;
+    row_.insert(row_.end(), ordered ? 1 : scenario.nodes, sequences_.number({}));
+    first.cluster = number_cluster();
+    const RemoteChecks* const remote = first.checker->remote_checks();
+    can_check_together_ = remote != nullptr && remote->can_judge_together();
+  } else {
+    clusters_.emplace_back();
   }
   add(std::move(first));
 }
@@ -60,38 +69,112 @@ void CheckerGraph::classify_rules(const Scenario& scenario) {
   }
 }
 
+// A checker need not run its invariants after a crash, so that result is not reused.
+bool CheckerGraph::is_decided_by_cluster(const Step& step) const {
+  return rules_.inputs == Inputs::cluster && !step.failure && nodes_.state(step.after).machine;
+}
+
+Id CheckerGraph::cluster_after(const Entry& before, const Step& step) {
+  if (rules_.inputs == Inputs::step) return 0;
+  std::ranges::copy(rows_[before.cluster], row_.begin());
+  const std::uint32_t node = nodes_.input(step.input).node;
+  row_[node] = step.after;
+  if (!step.outputs.empty()) {
+    Id& sequence = row_[scenario_.nodes + node % (row_.size() - scenario_.nodes)];
+    sequence = sequences_.number(state_key(sequence, node, step.outputs));
+  }
+  return number_cluster();
+}
+
+Id CheckerGraph::number_cluster() {
+  const Id id = rows_.number(row_);
+  if (id == clusters_.size()) clusters_.emplace_back();
+  return id;
+}
+
 const Checked& CheckerGraph::check_step(Id checker, const Step& step) {
+  // There are many more such pairs than clusters, and the cluster is as quick to look up.
+  if (is_decided_by_cluster(step) && step.outputs.empty()) return compute(checker, step);
   const Checked*& known = known_steps_[pair_key(checker, step.id)];
-  if (known == nullptr) known = &compute(entries_[checker], step);
+  if (known == nullptr) known = &compute(checker, step);
   return *known;
 }
 
-const Checked& CheckerGraph::compute(const Entry& before, const Step& step) {
+const Checked& CheckerGraph::compute(Id checker, const Step& step) {
   if (step.failure) return failed_.emplace_back(Checked{0, {*step.failure}});
-  Entry after{nullptr, before.nodes, before.outputs};
-  const std::uint32_t node = nodes_.input(step.input).node;
-  if (rules_.inputs != Inputs::step) {
-    after.nodes[node] = step.after;
-    Id& sequence = after.outputs[node % after.outputs.size()];
-    if (!step.outputs.empty())
-      sequence = sequences_.number(state_key(sequence, node, step.outputs));
+  const Id id = cluster_after(entries_[checker], step);
+  const Cluster cluster = clusters_[id];
+  if (cluster.result != nullptr && is_decided_by_cluster(step)) return *cluster.result;
+  return conclude(show_to_copy({checker, &step}, id, cluster.holds));
+}
+
+void CheckerGraph::check_together(std::span<const StepToCheck> steps) {
+  std::vector<Shown> questions;
+  for (const StepToCheck& one : steps) {
+    if (one.step->failure) continue;
+    const Id cluster = cluster_after(entries_[one.checker], *one.step);
+    if (begin_question(one, cluster)) questions.push_back(show_to_copy(one, cluster, true));
+    if (questions.size() == max_clusters_at_once) ask(questions);
   }
-  const auto evaluate = [&]() -> const Checked& {
-    after.checker = before.checker->copy();
-    auto violations = show(*after.checker, step);
-    if (!violations.empty()) return failed_.emplace_back(Checked{0, std::move(violations)});
-    after.checker->add_witnesses(witnesses_);
-    return add(std::move(after));
-  };
-  // A checker need not run its invariants after a crash, so that result is not reused.
-  if (rules_.inputs != Inputs::cluster || !nodes_.state(step.after).machine) return evaluate();
-  const Checked*& known = known_clusters_[state_key(after.nodes, after.outputs)];
-  if (known == nullptr) known = &evaluate();
-  return *known;
+  if (!questions.empty()) ask(questions);
+}
+
+// Returns false if the answer is known or on its way, or if the step must be checked alone.
+bool CheckerGraph::begin_question(const StepToCheck& one, Id cluster) {
+  Cluster& known = clusters_[cluster];
+  const bool is_decided = is_decided_by_cluster(*one.step);
+  if (known.holds || (is_decided && known.result != nullptr)) return false;
+  // A check may fail in a cluster without a running node.
+  const auto nodes = rows_[cluster].first(scenario_.nodes);
+  if (std::ranges::none_of(nodes, [&](Id id) { return nodes_.state(id).machine != nullptr; }))
+    return false;
+  if (is_decided || plan_.ordered_history) {
+    if (std::exchange(known.is_asked, true)) return false;
+    if (is_decided) return true;
+  }
+  return known_steps_.try_emplace(pair_key(one.checker, one.step->id)).second;
+}
+
+void CheckerGraph::ask(std::vector<Shown>& questions) {
+  std::vector<RemoteChecks*> copies;
+  copies.reserve(questions.size());
+  for (const Shown& one : questions) copies.push_back(one.entry.checker->remote_checks());
+  if (const auto failure = failure_of([&] { copies[0]->judge_together(copies, witnesses_); }))
+    throw BatchFailed(failure->text);
+  for (Shown& one : questions) {
+    for (Violation& found : std::exchange(one.entry.checker->violations(), {})) {
+      if (!is_listed(unchecked_, found.rule)) one.violations.push_back(std::move(found));
+    }
+    const auto [checker, step] = one.origin;
+    const Checked& result = conclude(std::move(one));
+    if (!is_decided_by_cluster(*step)) known_steps_[pair_key(checker, step->id)] = &result;
+  }
+  questions.clear();
+}
+
+auto CheckerGraph::show_to_copy(const StepToCheck& one, Id cluster, bool skips_remote_checks) const
+    -> Shown {
+  Shown shown{one, {entries_[one.checker].checker->copy(), cluster}, {}};
+  RemoteChecks* const remote = shown.entry.checker->remote_checks();
+  if (remote != nullptr && skips_remote_checks) remote->skip_next();
+  shown.violations = show(*shown.entry.checker, *one.step);
+  return shown;
+}
+
+const Checked& CheckerGraph::conclude(Shown shown) {
+  Cluster& cluster = clusters_[shown.entry.cluster];
+  const bool passed = shown.violations.empty();
+  if (passed) shown.entry.checker->add_witnesses(witnesses_);
+  // Without the order of the outputs, a row does not determine all that the remote checks see.
+  if (passed && plan_.ordered_history && rules_.inputs != Inputs::step) cluster.holds = true;
+  const Checked& result = passed ? add(std::move(shown.entry))
+                                 : failed_.emplace_back(Checked{0, std::move(shown.violations)});
+  if (is_decided_by_cluster(*shown.origin.step)) cluster.result = &result;
+  return result;
 }
 
 const Checked& CheckerGraph::add(Entry entry) {
-  std::string key = state_key(entry.checker->history(), entry.nodes, entry.outputs);
+  std::string key = state_key(entry.checker->history(), entry.cluster);
   const Id id = entry.passed.after = keys_.number(std::move(key));
   if (id == entries_.size()) entries_.push_back(std::move(entry));
   return entries_.at(id).passed;

@@ -7,7 +7,6 @@
 #include "sim/base/file_extension.hpp"
 #include "sim/hosted/machine.hpp"
 #include "sim/hosted/service/checker.hpp"
-#include "sim/hosted/simulation.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/ignored_rules.hpp"
@@ -122,7 +121,7 @@ class Searches {
     model.checkers.emplace(scenario_, world, model.nodes, model.initial.nodes);
     add(search_after_schedule(model), at_start);
     describe_model(model, report_);
-    for (std::string& warning : hosted::current_warnings()) warnings_.insert(std::move(warning));
+    for (std::string& warning : world.warnings()) warnings_.insert(std::move(warning));
     if (report_.verdict() != Report::Verdict::complete) return;
     report_.decided = report_.decided || saw_decision(scenario_, world, model.nodes);
     if (effort_.in_a_later_second && starts_ == 1)
@@ -225,9 +224,7 @@ void list_unreached(const Exploration& plan, Report& report) {
   if (plan.check_end && report.counts.ends == 0) report.unreached.emplace_back("an end state");
 }
 
-}  // namespace
-
-Report explore(const Scenario& given, const Options& options) {
+Report search_and_judge(const Scenario& given, const Options& options) {
   if (options.depth_first && plan_of(given).max_depth != Exploration::unlimited)
     refuse(given, "explore.max_depth",
            "a depth-first search would miss states within this bound; search breadth first");
@@ -251,6 +248,18 @@ Report explore(const Scenario& given, const Options& options) {
     report.caveats.insert(report.caveats.end(), searches.warnings().begin(),
                           searches.warnings().end());
   return report;
+}
+
+}  // namespace
+
+Report explore(const Scenario& scenario, const Options& options) {
+  try {
+    return search_and_judge(scenario, options);
+  } catch (const BatchFailed&) {  // the second search reports the failure, with the path to it
+    Options singly = options;
+    singly.batches_checks = false;
+    return search_and_judge(scenario, singly);
+  }
 }
 
 }  // namespace lockstep::sim::explore

@@ -26,6 +26,7 @@ struct Options {
   bool keep_going = false;   // look for violations of other rules after the first one
   // Called often, by one thread at a time. Returns why the search must stop, or an empty string.
   std::function<std::string(const Counts&)> poll = {};
+  bool batches_checks = true;  // a Python protocol judges many clusters in one round trip
 };
 
 // A path to a violation or to a goal.

@@ -49,6 +49,71 @@ TEST_CASE("states with the same hash stay distinct") {
   }
 }
 
+TEST_CASE("a number survives packing at each length of its encoding") {
+  for (int bit = 0; bit < 32; ++bit) {
+    const State state{1u << bit, {}, {(1u << bit) - 1}, {1u << bit, (1u << bit) + 1}};
+    std::string bytes;
+    state.pack(bytes);
+    State unpacked{0, {}, {0}, {}};
+    unpacked.unpack(bytes);
+    CHECK((unpacked == state));
+  }
+}
+
+TEST_CASE("a successor that is packed from its parent has the same bytes") {
+  State parent{200, {}, {}, {}};
+  for (Id i = 0; i < 20; ++i) parent.nodes.push_back(i * i * i * i);
+  parent.messages = parent.nodes;
+  std::string bytes;
+  parent.pack(bytes);
+  SuccessorPacker packer;
+  packer.begin(bytes, parent);
+  for (std::uint32_t node = 0; node < parent.nodes.size(); ++node) {
+    State next = parent;
+    next.checker = next.used[node % next.used.size()] = node;
+    next.nodes[node] = 130;
+    if (node % 2 == 0) next.messages.resize(node);
+    std::string whole, patched(SuccessorPacker::room(next), '\0');
+    next.pack(whole);
+    const char* const end = packer.pack(next, {node, node % 2 == 0}, patched.data());
+    CHECK(std::string(patched.c_str(), end) == whole);
+  }
+}
+
+TEST_CASE("a set keeps its states while it grows into huge pages") {
+  StateSet set(1);
+  StateSet::Arena arena;
+  const auto insert = [&](std::uint32_t i) {
+    const std::string bytes = std::to_string(i) + std::string(i % 128, 'x');
+    const std::uint64_t hash = set.hash(bytes) >> 8;  // all in one shard
+    set.prefetch_match(hash);
+    return set.insert(bytes, hash, i, arena);
+  };
+  constexpr std::uint32_t count = 120'000;
+  std::uint32_t added = 0, known = 0;
+  for (std::uint32_t i = 0; i < count; ++i) added += set.parent(insert(i)) == i ? 1u : 0u;
+  for (std::uint32_t i = 0; i < count; ++i) known += insert(i) == no_state ? 1u : 0u;
+  CHECK(added == count);
+  CHECK(known == count);
+}
+
+TEST_CASE("a cache returns the right value while it grows and after it was emptied") {
+  const std::vector<char> values(140'000);
+  Cache<char> cache;
+  std::size_t right = 0;
+  for (Id i = 0; i < values.size(); ++i) {
+    for (const Id key : {i, i / 2})
+      right += &cache.get(pair_key(key % 7, key), [&] { return &values[key]; }) == &values[key];
+  }
+  CHECK(right == 2 * values.size());
+}
+
+TEST_CASE("equal rows get the same number, and others a new one") {
+  InternedRows rows;
+  for (Id i = 0; i < 200; ++i) CHECK(rows.number(std::array{i % 10, i % 100 / 10}) == i % 100);
+  CHECK(std::ranges::equal(rows[37], std::array<Id, 2>{7, 3}));
+}
+
 TEST_CASE("two-phase commit has the published numbers of states") {
   for (int n = 2; n <= 5; ++n) {
     const Report report = explore(included("two_phase_commit", {{"nodes", std::to_string(n + 1)}}));

@@ -31,6 +31,8 @@ void shut_down(NodeState& state, bool wipes) {
   ++state.wiped;
 }
 
+std::uint64_t guard_bit(std::ptrdiff_t index) { return index < 64 ? std::uint64_t{1} << index : 0; }
+
 std::string action_text(const Input& input, const TracedStep& event) {
   switch (input.kind) {
     case Input::Kind::timer: return "fired " + event.name;
@@ -88,8 +90,9 @@ void NodeGraph::describe(Input& input) const {
   input.name = event.name.substr(0, event.name.find_first_of("({"));  // without timer arguments
   input.text = display_name(NodeId(input.node + 1)) + " " + action_text(input, event);
   const auto guard = plan_.only_to.find(input.name);
-  if (input.kind == Input::Kind::message && guard != plan_.only_to.end())
-    input.only_to = &guard->second;
+  if (input.kind != Input::Kind::message || guard == plan_.only_to.end()) return;
+  input.only_to = &guard->second;
+  input.guard = guard_bit(std::distance(plan_.only_to.begin(), guard));
 }
 
 Id NodeGraph::add(NodeState state) {
@@ -106,6 +109,12 @@ Id NodeGraph::add(NodeState state) {
   state.role = shown.role;
   state.term = shown.term;
   state.commit = shown.commit;
+  state.guards_met = 0;
+  for (std::ptrdiff_t index = 0; const auto& [message, role] : plan_.only_to) {
+    if (plays(state.role, role)) state.guards_met |= guard_bit(index);
+    ++index;
+  }
+  if (!state.machine) has_down_state_ = true;
   add_choices(state);
   states_.add() = std::move(state);
   return similar.emplace_back(states_.size() - 1);
@@ -162,12 +171,15 @@ Id NodeGraph::add_initial(std::uint32_t node) {
   return add(std::move(state));
 }
 
+const Step* NodeGraph::known_step(Id state, Id input) const {
+  const auto known = known_steps_.find(pair_key(state, input));
+  return known == known_steps_.end() ? nullptr : &steps_[known->second];
+}
+
 const Step& NodeGraph::step(Id state, Id input, bool recompute) {
-  if (const auto known = known_steps_.find(pair_key(state, input)); known != known_steps_.end()) {
-    const Step& first = steps_[known->second];
-    for (const Step* one = &first; recompute && one != nullptr; one = one->alternative)
-      repeat(*one);
-    return first;
+  if (const Step* const known = known_step(state, input)) {
+    for (const Step* one = known; recompute && one != nullptr; one = one->alternative) repeat(*one);
+    return *known;
   }
   const Id first = steps_.size();
   for (std::optional script = hosted::Choices(); script;) {

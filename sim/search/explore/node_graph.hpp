@@ -23,6 +23,7 @@ struct Input {
   std::string event = {};                // empty for a crash, wipe or restart
   std::string name = {};                 // of the message, request or timer
   std::string text = {};                 // as in a schedule
+  std::uint64_t guard = 0;  // with `only_to`: its bit in NodeState::guards_met, if it has one
 
   [[nodiscard]] std::uint64_t link() const { return pair_key(node, from); }
 };
@@ -56,6 +57,8 @@ struct NodeState {
   std::vector<Id> durable;                       // records
   std::vector<Id> writes;                        // records that are not durable yet
   std::uint64_t synced = 0;                      // records of this incarnation
+
+  std::uint64_t guards_met = 0;  // derived: whether it plays each of the first roles in `only_to`
 };
 
 struct StepResult {
@@ -104,12 +107,16 @@ class NodeGraph {
   [[nodiscard]] Id state_count() const { return states_.size(); }
   [[nodiscard]] Id input_count() const { return inputs_.size(); }
   [[nodiscard]] Id step_count() const { return steps_.size(); }
+  // Whether a node is down in any numbered state.
+  [[nodiscard]] bool has_down_state() const { return has_down_state_; }
 
   Id add(Input input);
   Id add(NodeState state);
   Id add_initial(std::uint32_t node);
   // Returns the first of the step's alternatives. With `recompute`, remembered ones are repeated.
   const Step& step(Id state, Id input, bool recompute = false);
+  // Null if step() has not computed it yet.
+  [[nodiscard]] const Step* known_step(Id state, Id input) const;
   // Computes the step again, and throws NotDeterministic if the result differs.
   void repeat(const Step& first);
   // Takes the known step on `machine` itself, which must equal the machine of the step's state.
@@ -145,6 +152,7 @@ class NodeGraph {
   std::unordered_map<std::string, std::vector<Id>> similar_states_;
   std::unordered_map<std::uint64_t, Id> known_steps_;
   bool compares_machines_ = true;
+  std::atomic<bool> has_down_state_ = false;
   hosted::RandomUse random_use_ = hosted::RandomUse::none;
 };
 

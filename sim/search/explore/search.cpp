@@ -12,6 +12,7 @@ namespace lockstep::sim::explore {
 namespace {
 
 constexpr std::size_t states_per_thread = 256;
+constexpr std::size_t states_looked_ahead = 128;
 
 using Result = Transitions::Result;
 
@@ -23,6 +24,11 @@ bool is_reached(const Exploration::Goal& goal, const NodeGraph& nodes, const Sta
              (goal.role.empty() || plays(node.role, goal.role));
   }
   return count >= goal.nodes;
+}
+
+std::span<const StateRef> part_of(std::span<const StateRef> all, std::size_t from,
+                                  std::size_t most) {
+  return all.subspan(from, std::min(most, all.size() - from));
 }
 
 Move move_between(Transitions& transitions, const State& parent, const State& child) {
@@ -40,14 +46,21 @@ Move move_between(Transitions& transitions, const State& parent, const State& ch
 class Search {
  public:
   Search(Model& model, const State& start, const Options& options)
-      : model_(model), start_(start), options_(options), goals_(model.plan.goals.size()) {}
+      : states_(options.depth_first ? 1 : options.threads),
+        model_(model),
+        start_(start),
+        options_(options),
+        goals_(model.plan.goals.size()) {}
 
   // Returns false if the attempt is refuted.
   bool run() {
     try {
       Worker& first = worker(0);
       first.transitions.drop_dead_messages(first.next = start_);
-      add_successor(first, no_state);
+      std::string bytes;
+      first.next.pack(bytes);
+      first.packed.assign(bytes.begin(), bytes.end());
+      first.successors.push_back({0, bytes.size(), states_.hash(bytes), no_state});
       flush(first);
       const bool holds = options_.depth_first ? depth_first() : breadth_first();
       return (holds && drops_hold()) || stop_;
@@ -90,7 +103,9 @@ class Search {
     Worker(Model& model, Transitions::Mode mode) : transitions(model, mode), state(model.initial) {}
     Transitions transitions;
     State state, next;
-    std::string packed;
+    SuccessorPacker packer;
+    std::vector<char> packed;
+    std::size_t packed_size = 0;
     std::vector<Successor> successors;
     StateSet::Arena arena;
     std::vector<StateRef> found;
@@ -133,13 +148,21 @@ class Search {
     // The limits are polled between batches, and a replaying checker is slow.
     const std::size_t states_per_batch =
         model_.checkers->rules().inputs == CheckedRules::Inputs::unknown ? 1 : 32;
+    const bool looks_ahead = options_.batches_checks && !options_.recompute &&
+                             model_.checkers->can_check_together() &&
+                             depth != model_.plan.max_depth;
+    const std::size_t share = looks_ahead ? states_looked_ahead : states_per_batch;
     std::atomic<std::size_t> taken = 0;
     const auto work = [&](Worker* self) {
       try {
-        for (std::size_t i; !stop_ && (i = taken.fetch_add(states_per_batch)) < level.size();) {
-          for (const StateRef ref : level.subspan(i, std::min(states_per_batch, level.size() - i)))
-            expand(*self, ref, depth);
-          flush(*self);
+        for (std::size_t i; !stop_ && (i = taken.fetch_add(share)) < level.size();) {
+          const auto own = part_of(level, i, share);
+          if (looks_ahead) check_ahead(*self, own);
+          for (std::size_t done = 0; !stop_ && done < own.size(); done += states_per_batch) {
+            for (const StateRef ref : part_of(own, done, states_per_batch))
+              expand(*self, ref, depth);
+            flush(*self);
+          }
         }
       } catch (...) {
         stop_ = true;
@@ -151,6 +174,14 @@ class Search {
       others.push_back(std::async(std::launch::async, work, &worker(i)));
     work(&worker(0));
     for (auto& other : others) other.get();
+  }
+
+  void check_ahead(Worker& self, std::span<const StateRef> refs) const {
+    for (const StateRef ref : refs) {
+      self.state.unpack(states_.bytes(ref));
+      self.transitions.look_ahead(self.state);
+    }
+    self.transitions.check_ahead();
   }
 
   bool depth_first() {
@@ -168,7 +199,7 @@ class Search {
   }
 
   void expand(Worker& self, StateRef ref, std::uint32_t depth) {
-    self.state.unpack(states_.bytes(ref));
+    self.packer.begin(states_.bytes(ref), self.state);
     ++self.counts.expanded;
     self.counts.depth = depth;
     inspect(self, ref);
@@ -177,15 +208,26 @@ class Search {
       self.transitions.cuts.counts[Cuts::max_depth] += moves.size();
       return;
     }
+    self.next = self.state;
+    try_moves(self, ref, moves);
+  }
+
+  [[gnu::flatten, gnu::noinline]] void try_moves(Worker& self, StateRef ref,
+                                                 const std::vector<Move>& moves) {
+    const std::size_t first = self.successors.size();
     for (Move move : moves) {
       do {
-        const Result result = self.transitions.apply(self.state, move, self.next);
+        const Result result = self.transitions.advance(self.state, move, self.next);
         if (result != Result::cut) ++self.counts.transitions;
         if (result == Result::moved) add_successor(self, ref);
         if (result == Result::violated) add_hits(self.transitions.violations(), ref, move);
+        if (result != Result::unchanged) self.transitions.undo(self.state, self.next);
         move.outcome = self.transitions.next_outcome();
       } while (move.outcome != nullptr);
     }
+    // Reading bytes right after they were written one by one would stall the processor.
+    for (Successor& one : std::span(self.successors).subspan(first))
+      one.hash = states_.hash({&self.packed[one.offset], one.size});
   }
 
   void inspect(Worker& self, StateRef ref) {
@@ -203,26 +245,35 @@ class Search {
     add_hits(model_.checkers->check_end(state.checker, state.nodes), ref, std::nullopt);
   }
 
-  void add_hits(const std::vector<Violation>& violations, StateRef ref, std::optional<Move> move) {
+  [[gnu::noinline]] void add_hits(const std::vector<Violation>& violations, StateRef ref,
+                                  std::optional<Move> move) {
     const std::lock_guard lock(results_lock_);
     for (const Violation& one : violations) hits_.try_emplace(one.rule, Hit{ref, move, one.text});
   }
 
-  void add_successor(Worker& self, StateRef parent) const {
-    const std::size_t offset = self.packed.size();
-    self.next.pack(self.packed);
-    const std::string_view bytes = std::string_view(self.packed).substr(offset);
-    self.successors.push_back({offset, bytes.size(), states_.hash(bytes), parent});
+  static void add_successor(Worker& self, StateRef parent) {
+    const std::size_t offset = self.packed_size, needed = offset + SuccessorPacker::room(self.next);
+    if (needed > self.packed.size()) self.packed.resize(2 * needed);
+    char* const begin = &self.packed[offset];
+    const char* const end = self.packer.pack(self.next, self.transitions.change(), begin);
+    const auto size = static_cast<std::size_t>(end - begin);
+    self.packed_size += size;
+    self.successors.push_back({offset, size, 0, parent});
   }
 
-  void flush(Worker& self) {
-    const std::size_t known = self.found.size();
+  [[gnu::flatten, gnu::noinline]] void insert_successors(Worker& self) {
+    for (const Successor& one : self.successors) states_.prefetch_match(one.hash);
     for (const auto& [offset, size, hash, parent] : self.successors) {
       const StateRef ref = states_.insert({&self.packed[offset], size}, hash, parent, self.arena);
       if (ref != no_state) self.found.push_back(ref);
     }
     self.successors.clear();
-    self.packed.clear();
+    self.packed_size = 0;
+  }
+
+  void flush(Worker& self) {
+    const std::size_t known = self.found.size();
+    insert_successors(self);
     const Counts added = std::exchange(self.counts, {});
     const std::lock_guard lock(results_lock_);
     counts_.states += self.found.size() - known;

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string_view>
 
+#include "sim/search/explore/pages.hpp"
 #include "sim/search/explore/tables.hpp"
 
 namespace lockstep::sim::explore {
@@ -23,8 +24,15 @@ class StateSet {
     std::size_t words_left = 0;
   };
 
-  // Also starts to load the memory that insert() will need.
+  // For any number of threads.
+  StateSet() : StateSet(max_shards) {}
+  // With one thread, the set needs no locks.
+  explicit StateSet(unsigned threads);
+
+  // Also starts to load the slot that insert() will need.
   [[nodiscard]] std::uint64_t hash(std::string_view bytes) const;
+  // Starts to load the stored state that insert() will compare. Call it some time after hash().
+  void prefetch_match(std::uint64_t hash) const;
   // Returns no_state if the state is known. Throws std::bad_alloc beyond 32 GiB of states.
   StateRef insert(std::string_view bytes, std::uint64_t hash, StateRef parent, Arena& arena);
 
@@ -32,7 +40,7 @@ class StateSet {
   [[nodiscard]] StateRef parent(StateRef state) const { return StateRef(*record(state) >> 32); }
 
  private:
-  static constexpr std::uint32_t chunk_words = 1 << 17, max_chunks = 1 << 15;
+  static constexpr std::uint32_t chunk_words = 1 << 18, max_chunks = 1 << 14, max_shards = 256;
   struct Slot {
     std::uint32_t hash = 0;
     StateRef state = no_state;
@@ -41,7 +49,8 @@ class StateSet {
   struct alignas(64) Shard {
     std::atomic_flag busy;
     std::size_t count = 0;
-    std::vector<Slot> slots;
+    std::size_t size = 0;  // of the slots
+    Pages<Slot> slots;
     std::atomic<std::uintptr_t> address = 0, mask = 0;  // of the slots, for prefetching
 
     void lock();
@@ -49,14 +58,17 @@ class StateSet {
     void grow();
   };
 
+  [[nodiscard]] std::size_t shard_of(std::uint64_t hash) const { return hash >> shard_shift_; }
   // One word with the parent and the size, followed by the bytes.
   [[nodiscard]] std::uint64_t* record(StateRef state) const {
     return &chunks_[state / chunk_words][state % chunk_words];
   }
   StateRef store(std::string_view bytes, StateRef parent, Arena& arena);
 
-  std::array<Shard, 256> shards_;
-  std::vector<std::unique_ptr<std::uint64_t[]>> chunks_{max_chunks};
+  bool is_shared_;
+  std::vector<Shard> shards_;
+  int shard_shift_;
+  std::vector<Pages<std::uint64_t>> chunks_{max_chunks};
   std::atomic<std::uint32_t> next_chunk_ = 1;  // chunk 0 would contain no_state
 };
 

@@ -1,9 +1,12 @@
 // Containers for the values that a search numbers and remembers.
 #pragma once
 
+#include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <memory>
 #include <new>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -51,24 +54,92 @@ class Interned {
   std::vector<const std::string*> texts_;
 };
 
-// One thread's direct-mapped cache in front of a table that needs a lock.
+// Gives equal rows of numbers the same number, from 0. All rows have the same length.
+class InternedRows {
+ public:
+  Id number(std::span<const Id> row) {
+    width_ = row.size();
+    if (2 * std::size_t{size_} >= slots_.size()) grow();
+    Id& slot = slot_of(row);
+    if (slot != none) return slot;
+    rows_.insert(rows_.end(), row.begin(), row.end());
+    return slot = size_++;
+  }
+  // Valid until the next call of number().
+  [[nodiscard]] std::span<const Id> operator[](Id id) const {
+    return {&rows_[id * width_], width_};
+  }
+
+ private:
+  static constexpr Id none = UINT32_MAX;
+
+  Id& slot_of(std::span<const Id> row) {
+    std::uint64_t hash = 0;
+    for (const Id id : row) hash = (hash + id + 1) * 0x9E3779B97F4A7C15u;
+    for (std::size_t i = hash >> 32;; ++i) {
+      Id& slot = slots_[i & (slots_.size() - 1)];
+      if (slot == none || std::equal(row.begin(), row.end(), (*this)[slot].begin())) return slot;
+    }
+  }
+  void grow() {
+    slots_ = std::vector<Id>(std::max<std::size_t>(16, 2 * slots_.size()), none);
+    for (Id id = 0; id < size_; ++id) slot_of((*this)[id]) = id;
+  }
+
+  std::vector<Id> rows_, slots_;
+  std::size_t width_ = 0;
+  Id size_ = 0;
+};
+
+// One thread's cache in front of a table that needs a lock. It starts small, so that it stays in
+// the processor's caches, and is emptied whenever it fills up at its largest size.
 template <class T>
 class Cache {
  public:
   const T& get(std::uint64_t key, const auto& compute) {
-    Entry& entry = entries_[key * 0x9E3779B97F4A7C15u >> (64 - bits)];
-    if (entry.value == nullptr || entry.key != key) [[unlikely]]
-      entry = {key, compute()};
-    return *entry.value;
+    if (const T* const known = find(key)) [[likely]]
+      return *known;
+    const T& value = *compute();
+    put(key, value);
+    return value;
+  }
+  [[nodiscard]] const T* find(std::uint64_t key) const { return entries_[place_of(key)].value; }
+  // REQUIRES: the cache does not have the key.
+  [[gnu::noinline]] void put(std::uint64_t key, const T& value) {
+    if (2 * count_ >= entries_.size()) make_room();
+    entries_[place_of(key)] = {key, &value};
+    ++count_;
   }
 
  private:
-  static constexpr int bits = 17;
+  static constexpr std::size_t min_size = 1 << 8, max_size = 1 << 18;
   struct Entry {
     std::uint64_t key = 0;
     const T* value = nullptr;
   };
-  std::vector<Entry> entries_{std::size_t{1} << bits};
+
+  [[nodiscard]] std::size_t place_of(std::uint64_t key) const {
+    std::size_t i = key * 0x9E3779B97F4A7C15u >> shift_;
+    while (entries_[i].key != key && entries_[i].value != nullptr)
+      i = (i + 1) & (entries_.size() - 1);
+    return i;
+  }
+  void make_room() {
+    if (entries_.size() == max_size) {
+      std::ranges::fill(entries_, Entry());
+      count_ = 0;
+      return;
+    }
+    const auto old = std::exchange(entries_, std::vector<Entry>(4 * entries_.size()));
+    shift_ -= 2;
+    for (const Entry& entry : old) {
+      if (entry.value != nullptr) entries_[place_of(entry.key)] = entry;
+    }
+  }
+
+  std::vector<Entry> entries_{min_size};
+  std::size_t count_ = 0;
+  int shift_ = 64 - std::countr_zero(min_size);
 };
 
 }  // namespace lockstep::sim::explore

@@ -15,15 +15,75 @@ void raise_flag(std::atomic<bool>& flag) {
   if (!flag) flag = true;
 }
 
+// While the search looks ahead, this stands for a step that has not been computed.
+const Step unknown_step{};
+
 }  // namespace
 
 const Step& Transitions::step_of(const State& state, Id input) {
-  const Id node = state.nodes[model_.nodes.input(input).node];
-  const auto compute = [&] {
-    const std::lock_guard lock(model_.lock);
-    return &model_.nodes.step(node, input, mode_ == Mode::recompute);
-  };
-  return mode_ == Mode::recompute ? *compute() : steps_.get(pair_key(node, input), compute);
+  return step_from(state.nodes[model_.nodes.input(input).node], input);
+}
+
+const Step& Transitions::step_from(Id node, Id input) {
+  const Step* const known = steps_.find(pair_key(node, input));
+  return known != nullptr ? *known : fetch_step(node, input);
+}
+
+[[gnu::noinline]] const Step& Transitions::fetch_step(Id node, Id input) {
+  const std::lock_guard lock(model_.lock);
+  if (looks_ahead_ && model_.nodes.known_step(node, input) == nullptr) return unknown_step;
+  const Step& step = model_.nodes.step(node, input, mode_ == Mode::recompute);
+  if (mode_ != Mode::recompute) steps_.put(pair_key(node, input), step);
+  return step;
+}
+
+const Checked& Transitions::check_of(Id checker, const Step& step) {
+  return checks_.get(pair_key(checker, step.id), [&] { return &fetch_check(checker, step); });
+}
+
+[[gnu::noinline]] const Checked& Transitions::fetch_check(Id checker, const Step& step) {
+  static const Checked unchecked;
+  const std::lock_guard lock(model_.lock);
+  return model_.checkers ? model_.checkers->check_step(checker, step) : unchecked;
+}
+
+void Transitions::look_ahead(const State& state) {
+  const Cuts before = cuts;
+  looks_ahead_ = true;
+  for (const Move& move : moves(state)) {
+    if (move.kind == Move::Kind::lose) continue;
+    for (const Step* step = &step_of(state, move.input); step != nullptr; step = step->alternative)
+      note_ahead(state.checker, *step);
+  }
+  looks_ahead_ = false;
+  cuts = before;
+}
+
+void Transitions::note_ahead(Id checker, const Step& step) {
+  if (&step == &unknown_step || !is_within_terms(step)) return;
+  if (plan_.immediate_syncs || checks_.find(pair_key(checker, step.id)) == nullptr)
+    ahead_.push_back({checker, &step});
+}
+
+// Each further round follows the immediate syncs, as sync_at_once() will.
+void Transitions::check_ahead() {
+  for (int syncs = 0; !ahead_.empty(); ++syncs) {
+    const std::vector<StepToCheck> round = std::exchange(ahead_, {});
+    {
+      const std::lock_guard lock(model_.lock);
+      model_.checkers->check_together(round);
+    }
+    if (!plan_.immediate_syncs || syncs == max_immediate_syncs) return;
+    looks_ahead_ = true;
+    for (const auto& [checker, step] : round) {
+      const std::vector<Id>& pending = model_.nodes.state(step->after).syncs;
+      if (pending.empty()) continue;
+      const Checked& checked = check_of(checker, *step);
+      const Step& sync = step_from(step->after, pending.back());
+      if (checked.violations.empty() && sync.choices.empty()) note_ahead(checked.after, sync);
+    }
+    looks_ahead_ = false;
+  }
 }
 
 bool Transitions::allows(Cuts::Bound bound, bool within) {
@@ -41,8 +101,10 @@ bool Transitions::is_next_on_link(const State& state, std::size_t index) const {
 }
 
 bool Transitions::has_role_for(const State& state, Id message) const {
-  const std::string* const role = model_.nodes.input(message).only_to;
-  return role == nullptr || plays(receiver(state, message).role, *role);
+  const Input& input = model_.nodes.input(message);
+  if (input.only_to == nullptr) return true;
+  const NodeState& node = receiver(state, message);
+  return input.guard != 0 ? (node.guards_met & input.guard) != 0 : plays(node.role, *input.only_to);
 }
 
 bool Transitions::can_receive(const State& state, Id message) {
@@ -60,7 +122,7 @@ bool Transitions::can_lose(const State& state, Id message) {
 }
 
 // No write is pending, and no message can be delivered that would make a difference.
-bool Transitions::is_quiet(const State& state) {
+[[gnu::noinline]] bool Transitions::is_quiet(const State& state) {
   for (const Id node : state.nodes) {
     if (!model_.nodes.state(node).writes.empty()) return false;
   }
@@ -86,7 +148,7 @@ bool Transitions::is_end(const State& state) {
   return requests.empty();
 }
 
-const std::vector<Move>& Transitions::moves(const State& state) {
+[[gnu::flatten]] const std::vector<Move>& Transitions::moves(const State& state) {
   moves_.clear();
   add_message_moves(state);
   add_request_moves(state, moves_);
@@ -149,46 +211,70 @@ void Transitions::add_node_moves(const State& state, const NodeState& node, bool
 
 auto Transitions::apply(const State& from, const Move& move, State& to, std::vector<Move>* path)
     -> Result {
+  return advance(from, move, to = from, path);
+}
+
+auto Transitions::advance(const State& from, const Move& move, State& to, std::vector<Move>* path)
+    -> Result {
   if (path != nullptr) path->push_back(move);
+  change_ = {.node = model_.nodes.input(move.input).node,
+             .messages = move.kind == Move::Kind::lose};
   if (move.kind == Move::Kind::lose) {
     next_outcome_ = nullptr;
-    charge(to = from, move);
+    charge(to, move);
     return Result::moved;
   }
-  const Step& step = move.outcome != nullptr ? *move.outcome : step_of(from, move.input);
+  const Step& step =
+      move.outcome != nullptr ? *move.outcome : step_from(from.nodes[change_.node], move.input);
   next_outcome_ = step.alternative;
   if (path != nullptr) path->back().outcome = &step;
   if (const Result result = judge(from, step); result != Result::moved) return result;
-  const bool stays = move.kind == Move::Kind::forge || move.kind == Move::Kind::duplicate ||
-                     (move.kind == Move::Kind::deliver && model_.repeats(move.input));
-  if (stays && step.idle && checked_->after == from.checker) return Result::unchanged;
-  charge(to = from, move);
-  take(to, step);
-  if (mode_ == Mode::schedule) return Result::moved;
-  if (plan_.immediate_syncs) {
-    if (const Result result = sync_at_once(to, move.input, path); result != Result::moved)
-      return result;
+  if (step.idle && checked_->after == from.checker) {
+    const bool stays = move.kind == Move::Kind::forge || move.kind == Move::Kind::duplicate ||
+                       (move.kind == Move::Kind::deliver && model_.repeats(move.input));
+    if (stays) return Result::unchanged;
   }
-  drop_dead_messages(to);
-  return allows(Cuts::max_in_flight, !overfills_link(to, from)) ? Result::moved : Result::cut;
+  charge(to, move);
+  take(to, step);
+  Result result = Result::moved;
+  if (mode_ != Mode::schedule && plan_.immediate_syncs) result = sync_at_once(to, move.input, path);
+  if (mode_ != Mode::schedule && result == Result::moved) {
+    drop_dead_messages(to);
+    const bool fits = to.messages.size() <= plan_.max_in_flight || !overfills_link(to, from);
+    if (!allows(Cuts::max_in_flight, fits)) result = Result::cut;
+  }
+  // take() has noted any addition, so an equal size means that nothing was removed.
+  change_.messages = change_.messages || to.messages.size() != from.messages.size();
+  return result;
+}
+
+void Transitions::undo(const State& from, State& to) const {
+  to.checker = from.checker;
+  to.used = from.used;
+  to.nodes[change_.node] = from.nodes[change_.node];
+  if (change_.messages) to.messages = from.messages;
+}
+
+bool Transitions::is_within_terms(const Step& step) const {
+  return plan_.max_term == Exploration::unlimited ||
+         model_.nodes.state(step.after).term <= plan_.max_term;
 }
 
 auto Transitions::judge(const State& state, const Step& step) -> Result {
-  if (!allows(Cuts::max_term, plan_.max_term == Exploration::unlimited ||
-                                  model_.nodes.state(step.after).term <= plan_.max_term))
-    return Result::cut;
-  checked_ = &checks_.get(pair_key(state.checker, step.id), [&] {
-    static const Checked unchecked;
-    const std::lock_guard lock(model_.lock);
-    return model_.checkers ? &model_.checkers->check_step(state.checker, step) : &unchecked;
-  });
+  if (!allows(Cuts::max_term, is_within_terms(step))) return Result::cut;
+  checked_ = &check_of(state.checker, step);
   return checked_->violations.empty() ? Result::moved : Result::violated;
 }
 
 void Transitions::take(State& state, const Step& step) {
   raise_flag(step.taken);
   state.checker = checked_->after;
-  state.nodes[model_.nodes.input(step.input).node] = step.after;
+  state.nodes[change_.node] = step.after;
+  if (!step.sent.empty() || model_.local_delivery) pass_messages(state, step);
+}
+
+[[gnu::noinline]] void Transitions::pass_messages(State& state, const Step& step) {
+  if (!step.sent.empty()) change_.messages = true;
   for (const Id message : step.sent) model_.send(state, message);
   if (!model_.local_delivery || model_.nodes.state(step.after).machine) return;
   std::erase_if(state.messages, [&](Id message) {
@@ -218,7 +304,8 @@ void Transitions::charge(State& state, const Move& move) const {
   }
 }
 
-auto Transitions::sync_at_once(State& state, Id input, std::vector<Move>* path) -> Result {
+[[gnu::noinline]] auto Transitions::sync_at_once(State& state, Id input, std::vector<Move>* path)
+    -> Result {
   for (int i = 0; i < max_immediate_syncs && !receiver(state, input).syncs.empty(); ++i) {
     const Step& step = step_of(state, receiver(state, input).syncs.back());
     if (!step.choices.empty()) break;  // each of its outcomes is a move of its own
@@ -230,6 +317,10 @@ auto Transitions::sync_at_once(State& state, Id input, std::vector<Move>* path) 
 }
 
 void Transitions::drop_dead_messages(State& state) {
+  if (plan_.drop_ignored || model_.nodes.has_down_state()) drop_messages(state);
+}
+
+[[gnu::noinline]] void Transitions::drop_messages(State& state) {
   const auto is_down = [&](Id node) { return !model_.nodes.state(node).machine; };
   if (!plan_.drop_ignored && std::none_of(state.nodes.begin(), state.nodes.end(), is_down)) return;
   std::erase_if(state.messages, [&](Id message) {
@@ -244,8 +335,7 @@ void Transitions::drop_dead_messages(State& state) {
 }
 
 // A link that is too full at the start of the search may still drain.
-bool Transitions::overfills_link(const State& state, const State& before) const {
-  if (state.messages.size() <= plan_.max_in_flight) return false;
+[[gnu::noinline]] bool Transitions::overfills_link(const State& state, const State& before) const {
   return std::any_of(state.messages.begin(), state.messages.end(), [&](Id message) {
     const auto load = [&, link = model_.nodes.input(message).link()](const State& of) {
       return std::count_if(of.messages.begin(), of.messages.end(),

@@ -53,12 +53,24 @@ class Transitions {
 
   // Valid until the next call.
   const std::vector<Move>& moves(const State& state);
-  // Sets `to` only if the result is `moved`. Adds the move and its immediate syncs to `path`.
+  // `to` is valid only if the result is `moved`. Adds the move and its immediate syncs to `path`.
   Result apply(const State& from, const Move& move, State& to, std::vector<Move>* path = nullptr);
+  // As apply(), but without a copy. REQUIRES: `to` equals `from`.
+  Result advance(const State& from, const Move& move, State& to, std::vector<Move>* path = nullptr);
+  // After advance(): what it may have changed.
+  [[nodiscard]] Change change() const { return change_; }
+  // After advance(): makes `to` equal to `from` again.
+  void undo(const State& from, State& to) const;
   // After apply(): the outcome with which to apply the same move next, or null after the last.
   [[nodiscard]] const Step* next_outcome() const { return next_outcome_; }
   // After the result `violated`.
   [[nodiscard]] const std::vector<Violation>& violations() const { return checked_->violations; }
+
+  // Notes the checks that the state's moves will need, as far as their steps are known. It changes
+  // neither the cuts nor the numbering of steps, and so has no effect on the course of a search.
+  void look_ahead(const State& state);
+  // Runs the noted checks together. REQUIRES: the model's checkers can_check_together().
+  void check_ahead();
 
   // Whether the cluster has nothing left to do, apart from faults and timers that never fire.
   [[nodiscard]] bool is_end(const State& state);
@@ -72,6 +84,12 @@ class Transitions {
     return model_.nodes.state(state.nodes[model_.nodes.input(input).node]);
   }
   const Step& step_of(const State& state, Id input);
+  const Step& step_from(Id node, Id input);
+  const Step& fetch_step(Id node, Id input);
+  const Checked& check_of(Id checker, const Step& step);
+  const Checked& fetch_check(Id checker, const Step& step);
+  [[nodiscard]] bool is_within_terms(const Step& step) const;
+  void note_ahead(Id checker, const Step& step);
   bool allows(Cuts::Bound bound, bool within);
   [[nodiscard]] bool is_next_on_link(const State& state, std::size_t index) const;
   [[nodiscard]] bool has_role_for(const State& state, Id message) const;
@@ -86,6 +104,8 @@ class Transitions {
 
   Result judge(const State& state, const Step& step);
   void take(State& state, const Step& step);
+  void pass_messages(State& state, const Step& step);
+  void drop_messages(State& state);
   void charge(State& state, const Move& move) const;
   Result sync_at_once(State& state, Id input, std::vector<Move>* path);
 
@@ -97,6 +117,9 @@ class Transitions {
   std::vector<Move> moves_;
   const Checked* checked_ = nullptr;  // by the latest judge()
   const Step* next_outcome_ = nullptr;
+  Change change_;
+  bool looks_ahead_ = false;  // no new step may be computed
+  std::vector<StepToCheck> ahead_;
 };
 
 }  // namespace lockstep::sim::explore

@@ -18,6 +18,7 @@ from .origins import is_own_module
 _T = TypeVar("_T")
 _BASES = (collections.OrderedDict, dict, list, set, collections.deque)
 _PICKLE_HOOKS = ("__getstate__", "__setstate__", "__reduce__", "__reduce_ex__")
+_are_scalars = frozenset(SCALARS).issuperset
 _NOT_REDUCED = (type, types.FunctionType, types.BuiltinFunctionType, types.CodeType, property, range, weakref.ref)
 
 
@@ -48,9 +49,16 @@ def copy_of_data(value: Any, copies: dict[int, Any]) -> Any:
     return copies.get(id(value), value)
 
 
+@functools.lru_cache(maxsize=1024)
+def _slot_names(kind: Any) -> list[str]:
+    return [name for base in kind.__mro__ for name, member in vars(base).items()
+            if isinstance(member, types.MemberDescriptorType)]
+
+
 def slots_of(value: Any) -> Json:
-    return {name: getattr(value, name) for base in type(value).__mro__ for name, member in vars(base).items()
-            if isinstance(member, types.MemberDescriptorType) and hasattr(value, name)}
+    kind: Any = type(value)
+    names = _slot_names(kind)
+    return {name: getattr(value, name) for name in names if hasattr(value, name)} if names else {}
 
 
 class _Parts(NamedTuple):
@@ -107,6 +115,12 @@ def _is_closure(value: Any) -> bool:
     return isinstance(value, types.FunctionType) and "<locals>" in value.__qualname__
 
 
+@functools.lru_cache(maxsize=1024)
+def has_only_attributes(kind: Any) -> bool:
+    """Whether parts_of() would find nothing but the whole __dict__, as for most of a protocol's classes."""
+    return _plain_base(kind) is object and kind.__dictoffset__ != 0 and not _slot_names(kind) and not _has_hooks(kind)
+
+
 def parts_of(value: Any) -> _Parts | None:
     """Ignores hooks such as __getstate__, which may leave out state. Only resources are left to those hooks."""
     kind: Any = type(value)
@@ -124,16 +138,23 @@ def parts_of(value: Any) -> _Parts | None:
 
 def exact_copy(value: Any, memo: dict[int, Any]) -> Any:
     """As copy.deepcopy, but from the result of parts_of() wherever there is one."""
-    kind = type(value)
+    kind: Any = type(value)
     if kind in SCALARS:
         return value
     if id(value) in memo:
         return memo[id(value)]
-    if kind in (tuple, frozenset):
+    if kind is tuple and _are_scalars(map(type, value)):
+        return value
+    if kind is tuple or kind is frozenset:
         return memo.setdefault(id(value), kind([exact_copy(item, memo) for item in _kept(value, memo)]))
-    if kind in (list, dict, set):
+    if kind is list or kind is dict or kind is set:
         copied = memo[id(_kept(value, memo))] = kind()
-        _fill(kind, copied, value.items() if kind is dict else value, memo)
+        if value:
+            _fill(kind, copied, value.items() if kind is dict else value, memo)
+        return copied
+    if has_only_attributes(kind):
+        copied = memo[id(_kept(value, memo))] = object.__new__(kind)
+        vars(copied).update(copy_of_attributes(vars(value), memo))
         return copied
     if parts := parts_of(value):
         return _copy_of_parts(value, parts, memo)
@@ -148,6 +169,10 @@ def exact_copy(value: Any, memo: dict[int, Any]) -> Any:
     return getattr(copy, "_reconstruct")(_kept(value, memo), memo, *reduced, deepcopy=exact_copy)
 
 
+def copy_of_attributes(attributes: Json, memo: dict[int, Any]) -> Json:
+    return {name: item if type(item) in SCALARS else exact_copy(item, memo) for name, item in attributes.items()}
+
+
 def _kept(value: _T, memo: dict[int, Any]) -> _T:
     """Keeps a temporary object alive, so that its id is not used again."""
     memo.setdefault(id(memo), []).append(value)
@@ -159,7 +184,8 @@ def _fill(base: Any, copied: Any, items: Iterable[Any], memo: dict[int, Any]) ->
         for key, item in items:
             base.__setitem__(copied, exact_copy(key, memo), exact_copy(item, memo))
     elif base is not object:
-        (set.update if base is set else base.extend)(copied, [exact_copy(item, memo) for item in items])
+        (set.update if base is set else base.extend)(
+            copied, [item if type(item) in SCALARS else exact_copy(item, memo) for item in items])
 
 
 def _copy_of_parts(value: Any, parts: _Parts, memo: dict[int, Any]) -> Any:
@@ -167,8 +193,7 @@ def _copy_of_parts(value: Any, parts: _Parts, memo: dict[int, Any]) -> Any:
     copied = memo[id(_kept(value, memo))] = base.__new__(parts.kind)
     if parts.maxlen is not None:
         collections.deque.__init__(copied, (), parts.maxlen)
-    attributes, slots = ({name: exact_copy(item, memo) for name, item in members.items()}
-                         for members in (parts.attributes, parts.slots))
+    attributes, slots = copy_of_attributes(parts.attributes, memo), copy_of_attributes(parts.slots, memo)
     if _has_hooks(parts.kind):
         _rebuild_resources(value, copied, parts, memo)
     if attributes:

@@ -4,23 +4,38 @@ from __future__ import annotations
 
 import copy
 import functools
-import hashlib
 import random
 from typing import TYPE_CHECKING, Any
 
-from .copying import exact_copy, slots_of
+from ..cluster import Cluster
+from .copying import copy_of_attributes, exact_copy, slots_of
 from .encoding import Convert, Json
-from .fingerprint import Fingerprint, Refused
-from .judging import is_met, rule_name
+from .fingerprint import Fingerprint, Refused, digest_of
+from .judging import is_met, rule_name, violation_of
 from .session import Session
 
 if TYPE_CHECKING:
+    from ..machine import Machine
     from .inspector import Inspector
 
 
 @functools.lru_cache(maxsize=256)
 def _initial_random_state(seed: int) -> Any:
     return random.Random(seed).getstate()
+
+
+def _copy_of_generator(generator: random.Random) -> random.Random:
+    """copy.copy() would first seed the copy from the system."""
+    if type(generator) is not random.Random:
+        return copy.copy(generator)
+    copied = random.Random.__new__(random.Random)
+    copied.setstate(generator.getstate())
+    return copied
+
+
+@functools.lru_cache(maxsize=1024)
+def _is_generator(kind: Any) -> bool:
+    return issubclass(kind, random.Random) or kind.__module__.startswith("numpy.random")
 
 
 class SearchSession(Session):
@@ -30,11 +45,16 @@ class SearchSession(Session):
 
     def op_copy(self, command: Json) -> Json:
         original = self.machines[command["machine"]]
-        # A global object stays shared, as in a run, so that the inspector sees it change.
-        shared = self.inspector.initial.objects if self.inspector else {}
+        memo: dict[int, Any] = {id(self): self, id(original.random): _copy_of_generator(original.random)}
         try:
-            memo = {id(self): self, id(original.random): copy.copy(original.random)} | shared
-            machine = exact_copy(original, memo) if self.inspector else copy.deepcopy(original, memo)
+            if self.inspector:
+                # A global object stays shared, as in a run, so that the inspector sees it change.
+                memo |= self.inspector.initial.objects
+                runtime = memo[id(original._lockstep)] = object.__new__(type(original._lockstep))
+                machine = exact_copy(original, memo)
+                vars(runtime).update(copy_of_attributes(vars(original._lockstep) | {"noticed": None}, memo))
+            else:
+                machine = copy.deepcopy(original, memo)
         except (TypeError, NotImplementedError) as error:
             raise Refused(f"a search cannot copy the machine ({error}); keep plain data in its attributes") from error
         machine._lockstep.noticed = []
@@ -53,10 +73,10 @@ class SearchSession(Session):
         attributes = vars(machine) | {"now": 0, "_lockstep": library}
         if hasattr(machine, "__slots__"):
             attributes |= slots_of(machine)
-        state = Fingerprint(seen, is_exact=self.inspector is not None).of(sorted(attributes.items()))
-        return {"saved": hashlib.sha256(repr(state).encode()).hexdigest(),
-                "drew": any(isinstance(value, random.Random) or type(value).__module__.startswith("numpy.random")
-                            for _, value in seen.values())}
+        names = sorted(attributes)
+        values = Fingerprint(seen, is_exact=self.inspector is not None).of_each(map(attributes.get, names))
+        kinds: set[Any] = {type(value) for _, value in seen.values()}
+        return {"saved": digest_of((names, values)), "drew": any(map(_is_generator, kinds))}
 
     def op_compare(self, command: Json) -> Json:
         return {"equal": self.op_save(command) == self.op_save({"machine": command["with"]})}
@@ -67,17 +87,28 @@ class SearchSession(Session):
         return {"forked": True, "at_end": [rule_name(name) for name in checks["at_end"]],
                 "covered": [name for name in checks["sometimes"] if name not in self.uncovered]}
 
+    def chosen(self, numbers: list[Any]) -> list[Machine]:
+        """The running machines, from one number for each node. 0 stands for the run's own, and None for no machine."""
+        if all(numbers):
+            return [*map(self.machines.__getitem__, numbers)]
+        found = (self.running.get(node) if number == 0 else self.machines.get(number)
+                 for node, number in zip(self.nodes, numbers))
+        return [machine for machine in found if machine is not None]
+
+    def notices_with(self, copies: list[int]) -> dict[type, list[Any]]:
+        """The notices of the run, and then those of these copies."""
+        merged = {kind: list(notices) for kind, notices in self.notices.items()} if self.notices else {}
+        for number in copies:
+            for notice in self.machines[number]._lockstep.noticed or ():
+                merged.setdefault(type(notice.value), []).append(notice)
+        return merged
+
     def op_judge(self, command: Json) -> Json:
         """Runs the checks on a view of this session in which copies have replaced some of the machines."""
         view = copy.copy(self)
-        chosen = (self.running.get(node) if number == 0 else self.machines.get(number)
-                  for node, number in zip(self.nodes, command["machines"]))
-        view.running = {machine.id: machine for machine in chosen if machine is not None}
+        view.running = {machine.id: machine for machine in self.chosen(command["machines"])}
         view.cluster = view.group(list(view.running))
-        view.notices = {kind: list(notices) for kind, notices in self.notices.items()}
-        for number in command["noticed"]:
-            for notice in self.machines[number]._lockstep.noticed or ():
-                view.notices.setdefault(type(notice.value), []).append(notice)
+        view.notices = self.notices_with(command["noticed"])
         if "groups" in command:
             violations = view.violations(dict(self.protocol.checks["at_end"]))
             violations += filter(None, [view.op_check(command)["unsettled"]])
@@ -88,6 +119,34 @@ class SearchSession(Session):
         view.cluster, view.groups = self.cluster, []  # breaks the reference cycle
         return {"violations": violations, "covered": covered}
 
+    def op_judge_all(self, command: Json) -> Json:
+        """As `judge` for each cluster, in which some node must be running. Reports only what is new."""
+        view, size, inspector = copy.copy(self), len(self.nodes), self.inspector
+        invariants = list(self.protocol.checks["invariant"].items())
+
+        def judge(numbers: list[Any]) -> Json | None:
+            view.notices = self.notices_with(numbers[size:])
+            cluster = Cluster(view, self.chosen(numbers[:size]))
+            violations, covered = [], []
+            for name, check in invariants:
+                if violation := violation_of(name, check, cluster):
+                    violations.append(violation)
+            for name, condition in self.uncovered.items():
+                if (result := condition(cluster)) and is_met(name, result) and name not in command["known"]:
+                    covered.append(name)
+            return {"violations": violations, "covered": covered} if violations or covered else None
+
+        answers = []
+        for index, numbers in enumerate(command["clusters"]):
+            if inspector and inspector.is_due():
+                answer = inspector.watch(judge, numbers)
+                inspector.compare_globals()
+            else:
+                answer = judge(numbers)
+            if answer:
+                answers.append(answer | {"cluster": index})
+        return {"judged": len(command["clusters"]), "answers": answers}
+
     def answer_inspected(self, inspector: Inspector, method: Convert, command: Json) -> Any:
         """Only a search, which begins with `fork`, is refused. A saved schedule still runs."""
         op = command["op"]
@@ -95,6 +154,6 @@ class SearchSession(Session):
         answer = inspector.watch(method, command) if op == "step" or (op == "judge" and is_due) else method(command)
         if is_due:
             inspector.compare_globals()
-        if inspector.finding and self.is_forked and op in ("fork", "save", "judge"):
+        if inspector.finding and self.is_forked and op in ("fork", "save", "judge", "judge_all"):
             raise Refused(inspector.finding)
         return answer
