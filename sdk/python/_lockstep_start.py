@@ -49,6 +49,9 @@ def import_package(protocol: str, path: list[str]) -> None:
 def main(protocol: str) -> None:
     if sys.version_info < (3, 10):
         sys.exit(f"lockstep: {sys.executable} is older than Python 3.10; name a newer one in LOCKSTEP_PYTHON")
+    if sys.implementation.name != "cpython":
+        sys.exit(f"lockstep: {sys.executable} is {sys.implementation.name}, but protocols need CPython; name that in "
+                 "LOCKSTEP_PYTHON")
     path = [folder for folder in sys.path if folder and folder != HERE]
     sys.path_hooks.insert(0, caching_finder)
     sys.path_importer_cache.pop(HERE, None)

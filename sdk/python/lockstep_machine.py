@@ -12,7 +12,7 @@ if _FOLDER not in sys.path:
 try:
     from _lockstep_loader import load as _load
 except ModuleNotFoundError:
-    raise ImportError(f"{__file__} needs the package `lockstep`; run pip install on Lockstep's checkout, or copy all "
+    raise ImportError(f"{__file__} needs the package `lockstep`; run pip install on Lockstep's wheel, or copy all "
                       "of its folder sdk/python") from None
 
 __all__ = ["AddVoter", "Append", "Binary", "BroadcastCheck", "Byzantine", "ByzantineMachine", "Cas", "ChangeVoters",

@@ -103,7 +103,7 @@ def bundle_libraries(tools: Toolchain, prefix: Path) -> None:
 
 def record_of(tools: Toolchain, package: str) -> dict[str, Any]:
     file, = tools.prefix.glob(f"conda-meta/{package}-[0-9]*.json")
-    return json.loads(file.read_text(encoding="utf-8"))
+    return dict(json.loads(file.read_text(encoding="utf-8")))
 
 
 def licence_files(tools: Toolchain, package: str) -> list[Path]:

@@ -121,7 +121,7 @@ class Toolchain:
         self.run("tar", "-xf", self.simgrid_package, "-C", self.simgrid_source, "--strip-components=1")
         build = self.work / "simgrid-build"
         self.run("cmake", "-Wno-dev", "--log-level=ERROR", "-S", self.simgrid_source, "-B", build, *SIMGRID_OPTIONS,
-                 f"-DCMAKE_INSTALL_PREFIX={self.simgrid}", "-DCMAKE_INSTALL_LIBDIR=lib", "-DCMAKE_INSTALL_MESSAGE=NEVER",
-                 f"-DCMAKE_PROJECT_INCLUDE={HERE / 'simgrid.cmake'}")
+                 f"-DCMAKE_INSTALL_PREFIX={self.simgrid}", "-DCMAKE_INSTALL_LIBDIR=lib",
+                 "-DCMAKE_INSTALL_MESSAGE=NEVER", f"-DCMAKE_PROJECT_INCLUDE={HERE / 'simgrid.cmake'}")
         self.run("cmake", "--build", build, "--target", "install")
         stamp.write_text(inputs)
