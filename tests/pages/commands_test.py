@@ -89,7 +89,7 @@ def check_block(checks, notes, number, block, shown):
     if missing and missing <= set(packages):
         print(f"left out: {block} needs {' '.join(sorted(missing))}")
         return
-    if shown and "verdict: violated" in shown.text and re.fullmatch(r"exit 1: .*\n", failed):
+    if shown and "verdict: violated" in shown.text and re.fullmatch(r"exit 1: .*\nexit 1: source .*\n", failed):
         failed = ""
     seconds = read_note(notes, number, "seconds").strip()
     if not checks.that(seconds and not failed, f"{block}: every command ends with 0",
