@@ -6,6 +6,7 @@ which may belong to another release.
 
 from __future__ import annotations
 
+import gc
 import os
 import sys
 from importlib.machinery import FileFinder, PathFinder, SourceFileLoader
@@ -56,8 +57,10 @@ def main(protocol: str) -> None:
     sys.path_hooks.insert(0, caching_finder)
     sys.path_importer_cache.pop(HERE, None)
     sys.path[:] = [HERE, *path]
+    gc.disable()  # these imports leave no garbage that is worth a search
     import_package(protocol, path)
     import lockstep_machine
+    gc.enable()
     sys.path[:] = [*path, HERE]
     lockstep_machine.serve(protocol)
 

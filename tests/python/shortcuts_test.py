@@ -68,7 +68,7 @@ for path in sys.argv[1:]:
         program.answer({"op": "observe", "machine": 1})
         step = {"op": "step", "machine": 1, "now": int(run in (5, 6)), "event": "started", "records": []}
         results.append((program.answer(step), program.session.protocol.machine))
-        program.session.protocol.checks["invariant"].clear()
+        program.answer({"op": "ignore", "rules": ["never"]})
     print(json.dumps([len(set(column)) for column in zip(*results)]))
 """
 PROBE = """\

@@ -65,6 +65,15 @@ def violation_of(name: str, check: Convert, cluster: Cluster[Any]) -> Json | Non
     return {"rule": rule_name(name), "text": text}
 
 
+def violation_from(name: str, cluster: Cluster[Any], result: Any, error: AssertionError | None) -> Json | None:
+    """As violation_of(), for a check that the native module has already run."""
+    def repeat(cluster: Cluster[Any]) -> Any:
+        if error is not None:
+            raise error
+        return result
+    return violation_of(name, repeat, cluster)
+
+
 def is_met(name: str, result: Any) -> bool:
     """Whether a coverage condition is true. Refuses a result that only looks true."""
     if _only_looks_true(result):

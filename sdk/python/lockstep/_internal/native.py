@@ -13,7 +13,7 @@ from typing import Any
 
 from ..cluster import Notice
 from ..machine import Machine
-from . import copying, determinism, encoding
+from . import copying, determinism, encoding, judging
 from .layouts import layouts
 from .session import Session
 
@@ -32,8 +32,14 @@ def load(path: str) -> Any:
     loaded: Any = loader.create_module(importlib.machinery.ModuleSpec(_NAME, loader, origin=path))
     if getattr(loaded, "VERSION", None) != VERSION:
         raise ImportError(f"{path} belongs to another version of Lockstep")
-    loaded.configure(layouts, encoding.dumps, encoding.scan, copying.copy_of, Notice, determinism, getattr, enum.Enum)
+    loaded.configure(layouts, encoding.dumps, encoding.scan, copying.copy_of, Notice, determinism, getattr, enum.Enum,
+                     judging.violation_from)
     return loaded
+
+
+def is_hosted() -> bool:
+    """Whether this interpreter runs in the process of a campaign's worker."""
+    return bool(module and module.is_hosted())
 
 
 def install(program: type[Any]) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-import copy
 import functools
 import importlib.machinery
 import inspect
@@ -12,7 +11,7 @@ import sys
 import traceback
 import types
 import typing
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Callable
 
 from ..adapters import Library
 from ..services import Service
@@ -34,6 +33,9 @@ if TYPE_CHECKING:
     from .debugger import Debugger
     from .isolation import Isolation
     from .reuse import Loader
+
+_FREQUENT: dict[str, Callable[[SearchSession, Json], Json | str | None]] = {
+    name: getattr(SearchSession, "op_" + name) for name in ("step", "create", "observe", "destroy", "check")}
 
 
 class _ProtocolLoader(importlib.machinery.SourceFileLoader):
@@ -141,11 +143,10 @@ class Program:
                       lambda: not self.isolation.op_variables({})["may_share"])
 
     def fresh_protocol(self) -> Protocol:
-        """As load(), but faster in a series of runs. The caller may change the protocol's table of checks."""
-        if self.runs < 2:
+        """As load(), but faster in a series of runs."""
+        if self.runs < 2 and not native.is_hosted():
             return self.load()
-        protocol: Protocol = copy.copy(self.loader.fresh())
-        protocol.checks = {purpose: dict(checks) for purpose, checks in protocol.checks.items()}
+        protocol: Protocol = self.loader.fresh()
         return protocol
 
     def respond(self, line: bytes) -> str:
@@ -158,7 +159,7 @@ class Program:
         return self.with_warnings(text) if self.session and self.session.warnings else text
 
     def failure(self, error: BaseException) -> str:
-        if isinstance(error, MemoryError) and native.module and native.module.is_hosted():
+        if isinstance(error, MemoryError) and native.is_hosted():
             raise error  # the worker ends, and a child process gets a memory limit of its own
         return dumps({"refused": str(error)} if isinstance(error, Refused) else self.report(error))
 
@@ -180,8 +181,8 @@ class Program:
         op = command["op"]
         if op == "batch":
             return [self.answer(each) for each in command["commands"]][-1]
-        if op == "step" and self.session and not self.session.inspector:
-            return self.session.op_step(command)
+        if op in _FREQUENT and self.session and not self.session.inspector:
+            return _FREQUENT[op](self.session, command)
         if op == "apply":
             return self.service.apply(command)
         if op == "validate":
@@ -201,6 +202,8 @@ class Program:
         if op == "open":
             if determinism.installed:
                 determinism.installed.follow(None)
+            if self.session:
+                self.session.close()
             inspector = Inspector() if command.get("search") else None
             protocol = inspector.load(self.load) if inspector else self.fresh_protocol()
             self.session = SearchSession(protocol, command, self.call, inspector)

@@ -69,6 +69,12 @@ class Protocol:
                 if other != name:
                     raise TypeError(f"both '{other}' and '{name}' handle {codec.kind.__name__}; keep one")
 
+    def with_own_checks(self) -> Protocol:
+        """A copy from which checks can be removed."""
+        copied = object.__new__(Protocol)
+        vars(copied).update(vars(self), checks={purpose: dict(checks) for purpose, checks in self.checks.items()})
+        return copied
+
     def encode(self, purpose: str, value: Any) -> str:
         codec = codec_of(value.__class__)
         if codec.name not in self.handlers[purpose]:

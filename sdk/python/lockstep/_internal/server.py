@@ -44,7 +44,7 @@ class _Pipes:
 def serve(path: str) -> None:
     """Speaks the step protocol on stdin and stdout for the protocol in this file. print() goes to stderr."""
     native.install(Program)
-    pipes = None if native.module and native.module.is_hosted() else _Pipes()
+    pipes = None if native.is_hosted() else _Pipes()
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
     os.dup2(2, 1)
     sys.stdout = sys.stderr
@@ -59,6 +59,7 @@ def serve(path: str) -> None:
     if not os.environ.get("PYTHONBREAKPOINT"):
         setattr(sys, "breakpointhook", lambda *, header=None: program.debugger.enter(sys._getframe(1), header))
     gc.freeze()  # spares the collector the objects of this library and of Python's
+    gc.set_threshold(20_000)  # most objects of a run live until its end, and need not be examined before
     if pipes:
         pipes.serve(program)
     else:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import copy
 import functools
 import gc
 import pathlib
@@ -57,6 +56,13 @@ class Session(Dispatcher):
         """Made when a check needs it, so that the start of many nodes takes linear time."""
         return self.group(sorted(self.running))
 
+    def close(self) -> None:
+        """Breaks the cycles through the machines, so that the next run gets their memory while it is still cached."""
+        self.machines.clear()
+        self.running.clear()
+        self.groups = []
+        vars(self).pop("cluster", None)
+
     def warn(self, text: str) -> None:
         if text not in self.warned:
             self.warned.add(text)
@@ -98,8 +104,7 @@ class Session(Dispatcher):
         self.leaders = (command["listed"], command["later"])
 
     def op_ignore(self, command: Json) -> None:
-        self.protocol = copy.copy(self.protocol)
-        self.protocol.checks = {purpose: dict(checks) for purpose, checks in self.protocol.checks.items()}
+        self.protocol = self.protocol.with_own_checks()
         for checks in (self.unviolated, *(self.protocol.checks[purpose] for purpose in RULES)):
             for name in [name for name in checks if rule_name(name) in command["rules"]]:
                 del checks[name]
@@ -147,7 +152,7 @@ class Session(Dispatcher):
         return f"{answer}{self.after_step(machine, with_liveness)}}}"
 
     def after_step(self, machine: Any, with_liveness: bool) -> str:
-        """Runs the checks, and returns the answer's members for them and for the trace."""
+        """Runs the checks, and returns the answer's members for them and for the trace. checks.cpp is the twin."""
         answer = ""
         if self.traced:
             hidden = {*RESERVED_ATTRIBUTES, *(["folder"] if getattr(machine, "folders", None) is True else [])}
@@ -156,8 +161,8 @@ class Session(Dispatcher):
         if self.unviolated and (violations := self.violations(self.unviolated)):
             answer += f',"violations":{dumps(violations)}'
         for name in self.uncovered:
-            if (result := self.uncovered[name](self.cluster)) and is_met(name, result):
-                self.uncovered = {key: other for key, other in self.uncovered.items() if key != name}
+            if result := self.uncovered[name](self.cluster):
+                self.cover(name, result)
         if not with_liveness:
             return answer
         if not (found := self.unsettled()):
@@ -165,6 +170,10 @@ class Session(Dispatcher):
         if "notices" in found:
             return f'{answer},"unsettled":{dumps(found)}'
         return f'{answer},"unsettled":{{"rule":{quote(found["rule"])},"text":{quote(found["text"])}}}'
+
+    def cover(self, name: str, result: Any) -> None:
+        if is_met(name, result):
+            self.uncovered = {key: other for key, other in self.uncovered.items() if key != name}
 
     def violations(self, checks: Json) -> list[Json]:
         """Runs the checks, and removes those that fail."""

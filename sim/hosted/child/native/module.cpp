@@ -47,13 +47,13 @@ Ref method_for(Arguments arguments) {
   return refuse("expected a function that has a native twin");
 }
 
-// configure(layouts, dumps, scan, copy_of, Notice, determinism, getattr, Enum)
+// configure(layouts, dumps, scan, copy_of, Notice, determinism, getattr, Enum, violation_from)
 Ref configure(Arguments arguments) {
   if (!PyDict_Check(arguments[0]) || !PyType_Check(arguments[4]) || !PyType_Check(arguments[7]))
     return refuse("expected a dict of layouts, and the classes Notice and Enum");
-  const std::array places{&library.layouts, &library.dumps,      &library.scan,
-                          &library.copy_of, &library.notice,     &library.determinism,
-                          &library.getattr, &library.enumeration};
+  const std::array places{&library.layouts, &library.dumps,       &library.scan,
+                          &library.copy_of, &library.notice,      &library.determinism,
+                          &library.getattr, &library.enumeration, &library.violation_from};
   for (std::size_t i = 0; i < places.size(); ++i)
     Py_XDECREF(std::exchange(*places[i], Ref::to(arguments[i]).release()));
   return Ref::to(Py_None);
@@ -106,7 +106,7 @@ PyMethodDef module_function(const char* name) {
 }
 
 Ref make_module() {
-  static std::array functions{module_function<configure, 8>("configure"),
+  static std::array functions{module_function<configure, 9>("configure"),
                               module_function<method_for, 1>("method"),
                               module_function<write_payload, 1>("payload"),
                               module_function<decode_body, 3>("decode"),

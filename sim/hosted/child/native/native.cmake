@@ -19,7 +19,7 @@ endif()
 add_library(lockstep-python MODULE ${native_sources})
 target_include_directories(lockstep-python SYSTEM PRIVATE ${LOCKSTEP_PYTHON_INCLUDE})
 target_link_libraries(lockstep-python PRIVATE lockstep_flags)
-# An interpreter without a sanitizer cannot load a sanitized module. The test python.native builds its own.
+# An interpreter without a sanitizer cannot load a sanitized module. python.native_sanitized builds its own.
 target_compile_options(lockstep-python PRIVATE -fno-sanitize=all -fno-plt)
 # The interpreter may have loaded an older C++ library, or none.
 target_link_options(lockstep-python PRIVATE -fno-sanitize=all -static-libstdc++ -static-libgcc

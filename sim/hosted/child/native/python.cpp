@@ -5,6 +5,12 @@ namespace lockstep::child::native {
 bool make_constants() {
   const std::pair<PyObject**, const char*> names[] = {
       {&library.after_step, "after_step"},
+      {&library.args, "args"},
+      {&library.checks, "checks"},
+      {&library.cluster, "cluster"},
+      {&library.cover, "cover"},
+      {&library.eventually, "eventually"},
+      {&library.groups, "groups"},
       {&library.at, "at"},
       {&library.commit, "commit"},
       {&library.compared_notices, "compared_notices"},
@@ -67,6 +73,15 @@ bool may_decline() {
   if (PyErr_ExceptionMatches(PyExc_Exception) == 0) return false;
   PyErr_Clear();
   return true;
+}
+
+Ref take_exception() {
+  PyObject *type = nullptr, *value = nullptr, *traceback = nullptr;
+  PyErr_Fetch(&type, &value, &traceback);
+  PyErr_NormalizeException(&type, &value, &traceback);
+  const Ref owned_type(type), owned_traceback(traceback);
+  if (traceback != nullptr) PyException_SetTraceback(value, traceback);
+  return Ref(value);
 }
 
 std::optional<std::int64_t> integer_of(PyObject* object) {

@@ -45,9 +45,11 @@ using Arguments = std::span<PyObject* const>;
 struct Library {
   // The arguments of configure(), which _internal/native.py calls.
   PyObject *layouts, *dumps, *scan, *copy_of, *notice, *determinism, *getattr, *enumeration;
+  PyObject* violation_from;
   PyObject *zero, *no_arguments, *method_type;
 
   // The names of attributes.
+  PyObject *args, *checks, *cluster, *cover, *eventually, *groups;
   PyObject *after_step, *at, *commit, *compared_notices, *dict, *durable, *effects, *failure;
   PyObject *faulty, *follow, *fromhex, *handlers, *held, *id, *installed, *kind, *machine;
   PyObject *machines, *message_handlers, *message_writers, *name, *node, *nodes, *noticed;
@@ -62,6 +64,9 @@ inline Library library{};
 
 // Clears an exception, which the twin will raise again. Returns false for an interruption.
 [[nodiscard]] bool may_decline();
+
+// Clears the exception, and returns it with its traceback.
+[[nodiscard]] Ref take_exception();
 
 inline PyObject* as_object(PyTypeObject* type) { return reinterpret_cast<PyObject*>(type); }
 inline PyObject* type_of(PyObject* object) { return as_object(Py_TYPE(object)); }
@@ -91,6 +96,9 @@ inline bool assign(PyObject* owner, PyObject* name, PyObject* value) {
 inline bool append(PyObject* list, PyObject* item) {
   return list != nullptr && item != nullptr && PyList_Append(list, item) == 0;
 }
+
+// 1 or 0, or -1 after an exception.
+inline int truth_of(PyObject* object) { return object == nullptr ? -1 : PyObject_IsTrue(object); }
 
 // Only of an int itself that fits.
 [[nodiscard]] std::optional<std::int64_t> integer_of(PyObject* object);

@@ -1,5 +1,6 @@
 #include "sim/hosted/child/native/steps.hpp"
 
+#include "sim/hosted/child/native/checks.hpp"
 #include "sim/hosted/child/native/reader.hpp"
 #include "sim/hosted/child/native/writer.hpp"
 
@@ -107,19 +108,6 @@ class ShortStep {
   Ref origin_, payload_, handler_;  // null for other events
 };
 
-// Clears the exception, and returns it with its traceback.
-Ref take_exception() {
-  PyObject *type = nullptr, *value = nullptr, *traceback = nullptr;
-  PyErr_Fetch(&type, &value, &traceback);
-  PyErr_NormalizeException(&type, &value, &traceback);
-  const Ref owned_type(type), owned_traceback(traceback);
-  if (traceback != nullptr) PyException_SetTraceback(value, traceback);
-  return Ref(value);
-}
-
-// 1 or 0, or -1 after an exception.
-int truth_of(PyObject* object) { return object == nullptr ? -1 : PyObject_IsTrue(object); }
-
 // The parts of an answer. Each function returns false after an exception.
 class Answer {
  public:
@@ -172,11 +160,9 @@ class Answer {
   bool checks(PyObject* with_liveness) {
     const Ref noticed = attribute(runtime_, library.noticed);
     if (noticed != Py_None) return noticed != nullptr;
-    int is_needed = truth_of(with_liveness);
-    for (PyObject* const name : {library.unviolated, library.uncovered, library.traced}) {
-      if (is_needed == 0) is_needed = truth_of(attribute(session_, name));
-    }
-    if (is_needed <= 0) return is_needed == 0;
+    const int is_traced = truth_of(attribute(session_, library.traced));
+    if (is_traced <= 0)
+      return is_traced == 0 && run_checks(session_, with_liveness == Py_True, text_);
     return text_.raw(call_method(session_, library.after_step, machine_, with_liveness));
   }
 
@@ -211,7 +197,7 @@ Outcome respond(PyObject* program, Arguments arguments) {
 }
 
 Outcome result(PyObject* session, Arguments arguments) {
-  if (arguments.size() != 2) return declined();
+  if (arguments.size() != 2 || !PyBool_Check(arguments[1])) return declined();
   Answer answer(session, arguments[0]);
   return answer.begin() ? Outcome{answer.finish(arguments[1])} : declined();
 }
