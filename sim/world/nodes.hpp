@@ -110,6 +110,8 @@ class Nodes {
   [[nodiscard]] Cluster<Machine> cluster(const Links& links) const {
     Cluster<Machine> view;
     EndpointSet live;
+    view.machines.reserve(endpoints_.nodes);
+    live.reserve(endpoints_.nodes);
     for (std::uint32_t n = 0; n < endpoints_.nodes; ++n) {
       const bool up = nodes_[n].machine.has_value() && !nodes_[n].pause.is_on();
       view.machines.push_back(up ? &*nodes_[n].machine : nullptr);

@@ -63,7 +63,9 @@ class ChildSession final : public hosted::Session {
         nodes_(options.nodes),
         is_replay_(options.is_replay),
         client_(program, is_replay_ || (options.checks && !options.real_time),
-                process_for(program, options)) {
+                process_for(program, options)),
+        directed_(options.is_directed),
+        sent_(SentMessages::of(options)) {
     defer(fmt::format(R"({{"op":"open","nodes":{},"checks":{},"traced":{}{}}})", options.nodes,
                       options.checks, options.traced,
                       options.clients ? R"(,"clients":true)"
@@ -254,7 +256,9 @@ class ChildSession final : public hosted::Session {
   [[nodiscard]] std::string step_command(std::uint64_t machine, Instant now, bool with_liveness,
                                          const hosted::Event& event) const {
     const bool altered = is_altered(event);
-    if (client_.is_library() && !directed_ && !altered) {
+    const bool may_connect =
+        description_.connections && std::holds_alternative<Requested<Payload>>(event);
+    if (client_.is_library() && !directed_ && !altered && !may_connect) {
       if (std::string line = short_step(machine, now, with_liveness, event); !line.empty())
         return line;
     }
@@ -371,12 +375,12 @@ class ChildSession final : public hosted::Session {
   std::uint64_t machines_ = 0;  // the number of the latest one
   std::uint64_t crashed_ = 0;   // the machine that crashed() has already destroyed
   std::vector<std::string> observed_{nodes_, "null"};  // by node, as in the command `judge`
-  bool directed_ = hosted::ChoiceScope::is_active();   // by a search or a schedule
+  bool directed_;                                      // by a search or a schedule
   Liveness liveness_;
   std::optional<bool> answers_check_;  // nothing until the program has been asked
   // In a search or a schedule no timer fires late, so epochs would only keep equal states apart.
   bool counts_epochs_ = true;
-  std::shared_ptr<SentMessages> sent_ = SentMessages::of(scenario_);
+  std::shared_ptr<SentMessages> sent_;
   std::set<NodeId> faulty_;
   std::set<std::string> warnings_;
   TimerDelays timer_delays_;

@@ -150,7 +150,8 @@ class Campaign {
         events_(events),
         result_(plan.protocol),
         pool_([&plan](const std::string& task) { return perform(plan, task); }, plan.jobs,
-              {.patience = plan.patience, .time_limit = plan.patience * slow_run_factor}, host_of(plan)),
+              {.patience = plan.patience, .time_limit = plan.patience * slow_run_factor},
+              host_of(plan)),
         next_(plan.first) {
     if (!is_guided(plan)) return;
     const hosted::Definition& definition = *protocol_named(plan.protocol).format.definition;
