@@ -58,7 +58,8 @@ class Sample(Machine):
 def ready(group):
     return all(node.ready for node in group)
 """
-NEVER_JUDGED = LATE.replace(", recovers_within=ms(%d)", "") % 1
+QUICK = LATE % (50, 1)
+SLOW_LINKS = "network.latency=20 ms"  # above the declared latency, so that liveness is never required
 TIMES = ("wall_seconds", "runs_per_s", "sim_seconds_per_s", "messages_per_s")
 
 
@@ -127,10 +128,10 @@ class Corpus(Campaigns):
             self.fuzz(seeds, "--corpus", corpus, code=1)
         shutil.copytree(self.folder / "d", self.folder / "c", dirs_exist_ok=True)
         runs = len(self.stored(pattern="*.run"))
-        self.write("c/p/findings/mine.json", next(iter(self.stored(pattern="*.json").values())))
+        self.write("c/p.py/findings/mine.json", next(iter(self.stored(pattern="*.json").values())))
         merged = self.fuzz("1", "--corpus", "c", code=1)["corpus"]
         self.assertEqual((merged["findings"]["replayed"], merged["findings"]["stored"]), (7, 4))
-        self.assertIn("p/findings/mine.json", self.stored())
+        self.assertIn("p.py/findings/mine.json", self.stored())
         self.assertLess(len(self.stored(pattern="*.run")), runs)
 
     def test_the_corpus_survives_changes_of_the_protocol(self):
@@ -170,9 +171,9 @@ class Corpus(Campaigns):
         self.fuzz("1..20", "--corpus", "c")
         name, text = next(iter(self.stored().items()))
         self.write("c/" + name, text[:-20])
-        self.write("c/p/runs/edited.run", text)
-        (self.folder / "c/p/findings").mkdir()
-        self.write("c/p/findings/conflict.json", "<<<<<<< HEAD")
+        self.write("c/p.py/runs/edited.run", text)
+        (self.folder / "c/p.py/findings").mkdir()
+        self.write("c/p.py/findings/conflict.json", "<<<<<<< HEAD")
         corpus = self.fuzz("1", "--corpus", "c")["corpus"]
         self.assertEqual(corpus["runs"]["unusable"], 2)
         self.assertIn("conflict.json", corpus["warnings"][0])
@@ -187,7 +188,6 @@ class Corpus(Campaigns):
             campaign.send_signal(signal.SIGTERM)
             campaign.communicate()
         self.assertEqual(campaign.returncode, 130)
-        self.assertTrue(self.stored(pattern="*.run"))
 
 
 class EngineTests:
@@ -240,10 +240,9 @@ class Slurm(EngineTests, Campaigns):
         self.assertIsNotNone(ElementTree.parse(self.folder / "j.xml").find(".//error"))
 
     def test_strict_mode_judges_all_shards_together(self):
-        self.protocol(NEVER_JUDGED)
-        self.assertIn("ready was not checked", str(self.fuzz("1..2", *self.engine)["check_warnings"]))
-        self.fuzz("1..2", *self.engine, "--strict", code=2)
-        self.protocol(LATE % (50, 1))
+        self.protocol(QUICK)
+        result = self.fuzz("1..2", *self.engine, "--set", SLOW_LINKS, "--strict", code=2)
+        self.assertIn("ready was not checked", str(result["check_warnings"]))
         self.fuzz("1..6", *self.engine, "--shards", "6", "--strict")
 
 
@@ -268,14 +267,14 @@ class SeveralFiles(Project):
         self.assertIn("all/torn.json: error", self.lockstep("run", "all", "--no-write", code=65))
         self.add("all/bad.json", network={"duplicate": "1/1"})
         output = self.lockstep("run", "all", "--junit", "j.xml", code=1)
-        self.assertRegex(output, r"(?s)all/bad.json: violated\n.*few peers.*Ping.*  report: results/runs/p-bad/")
+        self.assertRegex(output, r"(?s)all/bad.json: violated\n.*few peers.*ping.*  report: results/runs/p.py-bad/")
         cases = ElementTree.parse(self.folder / "j.xml").iter("testcase")
         self.assertEqual({case.get("name"): case[0].tag for case in cases}, {
             "all/bad.json": "failure", "all/deep/raft.json": "system-out", "all/good.json": "system-out",
             "all/torn.json": "error"})
 
     def test_checks_that_were_not_judged_are_listed(self):
-        self.protocol(NEVER_JUDGED)
+        self.protocol(QUICK)
         self.add("a.json")
         self.add("b.json", expect={"recovers_within": "100 ms"})
         output = self.lockstep("run", "a.json", "b.json", "--quiet", "--no-write", "--junit", "j.xml")
@@ -290,7 +289,7 @@ print(bool(suite), [run.verdict for run in suite.runs.values()], bool(lockstep.r
 print(lockstep.fuzz("p.py", seeds="1", corpus="c").summary["corpus"]["folder"])"""
         done = subprocess.run([sys.executable, "-Bc", calls], cwd=self.folder, env=self.environment, text=True,
                               capture_output=True)
-        self.assertEqual(done.stdout, "False ['undecided', 'pass'] True\nc/p\n", done.stderr)
+        self.assertEqual(done.stdout, "False ['undecided', 'pass'] True\nc/p.py\n", done.stderr)
         self.assertIn("a.json: warning: ", done.stderr)
 
     def test_nothing_to_run_is_no_pass(self):

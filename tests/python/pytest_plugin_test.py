@@ -7,7 +7,7 @@ import subprocess
 import sys
 import unittest
 
-from campaigns_test import NEVER_JUDGED, PROTOCOL
+from campaigns_test import PROTOCOL, QUICK
 from project import PROGRAM, ROOT, Project
 from workflow_steps import commands_of
 
@@ -44,19 +44,21 @@ class Plugin(Project):
         self.write("test_own.py", FIXTURES)
         output = self.pytest(code=1)
         self.assertIn("3 failed, 1 passed", output)
-        reports = re.findall(r"(?s)few peers.*?shrunk scenario: .*?Ping.*?report: (\S+)", output)
+        reports = re.findall(r"(?s)few peers.*?shrunk scenario: .*?ping.*?report: (\S+)", output)
         self.assertEqual([pathlib.Path(report).is_file() for report in reports], [True] * 3, output)
-        self.assertIn("corpus/p/findings/", self.pytest("p.py", "--lockstep-seeds", "1000", code=1))
+        self.assertIn("corpus/p.py/findings/", self.pytest("p.py", "--lockstep-seeds", "1000", code=1))
 
     def test_only_the_files_that_were_asked_for_are_collected(self):
-        self.protocol(NEVER_JUDGED)
+        self.protocol(QUICK)
         self.scenario()
         self.write("other.json", '{"protocol": "tcp"}')
         self.assertIn("no tests ran", self.pytest(code=5))
-        self.assertIn("not found", self.pytest("other.json", code=4))
+        self.assertIn("no tests ran", self.pytest("other.json", code=4))
         self.assertIn("no file", self.pytest("-o", "lockstep_scenarios=absent/*.json", code=4))
-        both = ("s.json", "p.py", "-o", "lockstep_protocols=p.py", "--lockstep-seeds", "1..2")
-        self.assertEqual(len(re.findall(r"::(scenario|campaign): warning: .*not checked", self.pytest(*both))), 2)
+        self.write("test_slow.py", 'def test_campaign(lockstep_fuzz):\n'
+                                   '    lockstep_fuzz("p.py", network__latency="20 ms")\n')
+        both = ("s.json", "test_slow.py", "--lockstep-seeds", "1..2")
+        self.assertEqual(len(re.findall(r"::(scenario|test_campaign): warning: .*not checked", self.pytest(*both))), 2)
         self.assertIn("2 failed", self.pytest(*both, "--lockstep-strict", code=1))
 
     def run_workflow(self, code=0):
@@ -69,7 +71,7 @@ class Plugin(Project):
         self.environment["PATH"] = f"{self.folder}:{self.environment['PATH']}"
         self.assertIn("5 passed", self.run_workflow())
         self.assertTrue((self.folder / "ring/results/junit.xml").exists())
-        self.assertTrue((self.folder / "ring/corpus/ring").exists())
+        self.assertTrue((self.folder / "ring/corpus/ring.py").exists())
         install = dict(commands_of(self.folder / "ring"))["Install Lockstep"]
         unset = subprocess.run(["bash", "-ec", install], env={}, capture_output=True, text=True)
         self.assertEqual((unset.returncode, "LOCKSTEP_PACKAGE" in unset.stdout), (1, True))
