@@ -249,7 +249,7 @@ def python_library(folder: Path) -> dict[Path, str]:
     patterns = ("lockstep/*.py", "lockstep/py.typed", "lockstep/_internal/*.py", "_lockstep_loader.py",
                 "lockstep_machine.py", "lockstep_testing.py")
     files = {folder / path.relative_to(PYTHON_LIBRARY): path.read_text(encoding="utf-8")
-             for pattern in patterns for path in sorted(PYTHON_LIBRARY.glob(pattern))}
+             for pattern in patterns for path in sorted(PYTHON_LIBRARY.glob(pattern)) if path.name != "__main__.py"}
     return files | {folder / "lockstep" / "checkout.txt": str(ROOT)}
 
 

@@ -37,14 +37,14 @@ class Root:
         self.folder, self.python, self.path, self.shared = folder, python, path, shared
 
     def command(self, home, script, cwd=""):
-        """`home` appears as /home/user."""
+        """`home` appears as /user."""
         mounts = [["mount", "-t", "proc", "proc", self.folder / "proc"],
                   ["mount", "--rbind", "/dev", self.folder / "dev"],
                   *(["mount", "-t", "tmpfs", "tmpfs", self.folder / name] for name in ("tmp", "dev/shm")),
-                  ["mount", "--mkdir", "--bind", home, self.folder / "home/user"],
+                  ["mount", "--mkdir", "--bind", home, self.folder / "user"],
                   *(["mount", "--mkdir", "--bind", "-o", "ro", one, f"{self.folder}{one}"] for one in self.shared)]
         start = ["exec", "chroot", f"--userspec={USER}:{USER}", self.folder, "/usr/bin/env", "-i", "-C",
-                 f"/home/user/{cwd}", "HOME=/home/user", f"PATH={self.path}", "sh", "-ec", script]
+                 f"/user/{cwd}", "HOME=/user", f"PATH={self.path}", "sh", "-ec", script]
         steps = [["ip", "link", "set", "lo", "up"], *mounts, start]
         return ["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "sh", "-ec",
                 "\n".join(shlex.join(map(str, step)) for step in steps)]
@@ -60,7 +60,7 @@ def old_glibc(work, python):
                      "libutil"):
             for library in pathlib.Path(base, "x86_64-conda-linux-gnu/sysroot/lib64").glob(f"{name}.so.[0-9]"):
                 shutil.copy(library, folder / "lib64")
-        (folder / "etc/passwd").write_text(f"user:x:{USER}:{USER}::/home/user:/bin/sh\n")
+        (folder / "etc/passwd").write_text(f"user:x:{USER}:{USER}::/user:/bin/sh\n")
         (folder / "etc/hosts").write_text("127.0.0.1 localhost\n")
         for tool in ("bash", "env", "tar", "ls", "head", "cat", "chmod", "nproc", "mkdir", "ln", "date",
                      "dirname", "basename", "realpath", "readlink"):
