@@ -172,7 +172,7 @@ class ElectionWatch {
     progress_.list_checks(checks);
     if (!leases_.judges()) {
       checks.skipped("leases overlap", "the mode, a clock or a disk allows leases to overlap",
-                     "use a mode with a quorum, no clock fault beyond the margin, and intact disks");
+                     "use a mode with a quorum, clocks within the margin, and intact disks");
     }
     if (deeds_.forgives()) {
       checks.skipped("honest node struck", "a node that loses its records may vote twice",
@@ -180,7 +180,7 @@ class ElectionWatch {
     }
     if (!lists_.judges_fully()) {
       checks.skipped("configuration safety",
-                     "leases and values of old members are not followed with wrong clocks or traitors",
+                     "wrong clocks or traitors may invalidate the old members' leases",
                      "leave out those faults");
     }
   }
