@@ -217,9 +217,12 @@ void Connection::hand_over() {
 void Connection::answer(std::uint64_t request, HttpResponse&& response) {
   if (state_ != State::handling || request != request_) return;
   if (response.rest && !response.rest->prepare()) {
-    rest_ = response.rest;
+    // Only the connection holds the body, so that close() frees it however long the handler waits.
+    const bool is_new = !std::exchange(rest_, std::move(response.rest));
+    if (is_new) service_->bound_unsent();
     return asio::post(channel_->executor(),
                       [self = self(), request, later = std::move(response)]() mutable {
+                        later.rest = self->rest_;
                         self->answer(request, std::move(later));
                       });
   }
@@ -357,6 +360,7 @@ void Connection::close() {
   if (state_ == State::closed) return;
   state_ = State::closed;
   channel_->close();
+  rest_.reset();
   if (!advancing_) seat.reset();  // otherwise a handler may be at it
   service_->remove(*this);
 }

@@ -160,6 +160,33 @@ TEST_CASE("of answers that are not read the oldest go, when they are too much to
   CHECK(RawClient(server.port).get("/big").status == 200);
 }
 
+TEST_CASE("answers that are still being prepared count as well, and are freed at once") {
+  struct Unfinished final : HttpBody {
+    [[nodiscard]] bool prepare() override { return false; }
+    [[nodiscard]] std::size_t held_bytes() const override { return 400; }
+    [[nodiscard]] std::uint64_t size() const override { return 0; }
+    [[nodiscard]] bool read(std::string& /*out*/) override { return false; }
+    [[nodiscard]] bool done() const override { return true; }
+  };
+  HttpOptions options;
+  options.unsent_bytes = 1000;
+  TestServer server(options);
+  std::deque<RawClient> clients;
+  for (int i = 0; i < 5; ++i)
+    clients.emplace_back(server.port).say("GET /hold HTTP/1.1\r\nHost: h\r\n\r\n");
+  REQUIRE(eventually([&] { return server.counters().requests == 5; }));
+  const auto alive = server.on_io([&] {
+    std::vector<std::weak_ptr<HttpBody>> bodies;
+    for (const HttpAnswer& answer : server.held) {
+      HttpResponse response{.rest = std::make_shared<Unfinished>()};
+      bodies.push_back(response.rest);
+      answer(std::move(response));
+    }
+    return std::count_if(bodies.begin(), bodies.end(), [](auto& one) { return !one.expired(); });
+  });
+  CHECK(alive == 2);
+}
+
 TEST_CASE("two thousand idle connections are cheap and harm nobody") {
   rlimit limit{};
   REQUIRE(::getrlimit(RLIMIT_NOFILE, &limit) == 0);

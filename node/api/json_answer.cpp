@@ -57,7 +57,7 @@ void JsonAnswer::add_part(std::string bytes, Encoding encoding) {
 net::HttpResponse JsonAnswer::finish(unsigned status) && {
   if (parts_.empty()) return {.status = status, .body = std::move(tail_)};
   add_part(std::exchange(tail_, {}), Encoding::none);
-  // An ordinary page is measured here, while it still counts against the limit on concurrent lists.
+  // An ordinary page is measured here, which saves it the turns that a large answer waits for.
   for (std::size_t bytes = 0; bytes < kv::page_bytes && !prepare();) bytes += slice_bytes;
   return {.status = status, .rest = std::make_shared<JsonAnswer>(std::move(*this))};
 }

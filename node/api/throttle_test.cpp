@@ -47,6 +47,35 @@ TEST_CASE("one that is heavier than all that is allowed goes, and alone") {
   CHECK(under_way.size() == 3);
 }
 
+TEST_CASE("an answer is under way until its body is prepared or gone") {
+  struct TwoSteps final : net::HttpBody {
+    [[nodiscard]] bool prepare() override { return ++steps >= 2; }
+    [[nodiscard]] std::uint64_t size() const override { return 0; }
+    [[nodiscard]] bool read(std::string& /*out*/) override { return false; }
+    [[nodiscard]] bool done() const override { return true; }
+    int steps = 0;
+  };
+  struct Bodies final : net::HttpAnswer::Sink {
+    void send(net::HttpResponse&& response) override { sent.push_back(std::move(response.rest)); }
+    std::vector<std::shared_ptr<net::HttpBody>> sent;
+  };
+  const auto bodies = std::make_shared<Bodies>();
+  Throttle throttle(1, seconds(5));
+  for (int i = 0; i < 3; ++i) {
+    throttle.add(Instant(), net::HttpAnswer(bodies), [](const net::HttpAnswer& answer) {
+      answer({.status = 200, .rest = std::make_shared<TwoSteps>()});
+    });
+  }
+  CHECK_FALSE(bodies->sent.at(0)->prepare());
+  CHECK_FALSE(throttle.end_of_burst(Instant()));
+  CHECK(bodies->sent.at(0)->prepare());
+  CHECK(throttle.end_of_burst(Instant()));
+  CHECK_FALSE(throttle.end_of_burst(Instant()));
+  bodies->sent.at(1).reset();
+  CHECK(throttle.end_of_burst(Instant()));
+  CHECK(bodies->sent.size() == 3);
+}
+
 TEST_CASE("what is answered at once is spread over bursts") {
   const auto statuses = std::make_shared<Statuses>();
   Throttle throttle(2, seconds(5));
