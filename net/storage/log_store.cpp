@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <chrono>
 #include <mutex>
+#include <set>
 #include <thread>
 #include <utility>
 
@@ -27,6 +28,7 @@ constexpr std::size_t kept_memory = 1024 * 1024;
 constexpr std::uint64_t deleted_at_a_time = 128 * 1024 * 1024;
 // A first segment with so much in it is that of a node that works, not of one that idles.
 constexpr std::uint64_t in_use = 512 * 1024;
+constexpr auto between_name_checks = std::chrono::seconds(1);
 
 std::string advice(const FileError& error) {
   const auto what_to_do = [&]() -> std::string_view {
@@ -54,7 +56,7 @@ std::string advice(const FileError& error) {
 class LogStore::Impl {
  public:
   Impl(Files& files, StorageOptions options, Log& log)
-      : files_(files), options_(std::move(options)) {
+      : files_(files), options_(std::move(options)), operator_(log) {
     auto opened = [&] {
       try {
         return storage::open_folder(files_, options_, log);
@@ -75,6 +77,7 @@ class LogStore::Impl {
     shared_.total = opened.total;
     shared_.segments = std::move(opened.used);
     publish();
+    final_unless_done([this] { keep_name(); });
   }
 
   std::vector<std::string> take_recovered() { return std::exchange(recovered_, {}); }
@@ -109,6 +112,7 @@ class LogStore::Impl {
   void write(const Batch& batch) {
     const auto start = std::chrono::steady_clock::now();
     final_unless_done([&] {
+      const std::lock_guard writing(writing_);
       for (std::string_view rest = batch.bytes; !rest.empty();) {
         std::size_t part = storage::fitting(rest, current_.left());
         if (part > 0)
@@ -118,6 +122,7 @@ class LogStore::Impl {
         rest.remove_prefix(part);
         position_ += part;
       }
+      if (start >= next_name_check_) keep_name();
     });
     const std::chrono::nanoseconds took = std::chrono::steady_clock::now() - start;
     const std::lock_guard guard(mutex_);
@@ -133,8 +138,8 @@ class LogStore::Impl {
     return room_under_lock();
   }
   bool is_full() const {
-    const std::lock_guard guard(mutex_);
-    return shared_.full && !room_under_lock();
+    if (!shared_.full) return is_nameless_;  // without the lock, because every burst asks
+    return !has_room();
   }
 
   bool wants_segment() const {
@@ -169,8 +174,7 @@ class LogStore::Impl {
           const std::uint64_t to =
               std::min(position + bytes, i + 1 < used.size() ? used[i + 1].position : position_);
           if (from >= to) continue;
-          const auto file =
-              files_.open(options_.folder + "/" + storage::segment_name(used[i].segment));
+          const auto file = files_.open(path_of(used[i].segment));
           *frames +=
               file->read(storage::header_size(log_.cluster) + from - used[i].position, to - from);
         }
@@ -184,6 +188,10 @@ class LogStore::Impl {
 
   void prepare(const std::function<void()>& meanwhile) {
     delete_released();
+    final_unless_done([this] {
+      if (const std::unique_lock writing(writing_, std::try_to_lock); writing) keep_name();
+      report_missing();
+    });
     const std::lock_guard making(making_);
     std::uint64_t number = 0;
     {
@@ -234,12 +242,13 @@ class LogStore::Impl {
     std::uint64_t total = 0;
     std::vector<storage::Used> segments;  // ascending
     std::uint64_t released = 0;           // records before this one
-    bool full = false;                    // the latest attempt to make a segment found no space
+    std::atomic<bool> full = false;       // the latest attempt to make a segment found no space
     std::vector<Duration> times;
     std::string failure;  // why the log takes no more; empty: it does
   };
 
   bool room_under_lock() const {
+    if (is_nameless_) return false;
     if (shared_.spare) return true;
     const std::uint64_t coming = shared_.out + waiting_.size();
     return shared_.size - shared_.used > coming + options_.reserve_bytes;
@@ -286,7 +295,7 @@ class LogStore::Impl {
           files_.remove_durably(options_.folder, storage::segment_name(oldest.segment));
         } catch (const FileError& error) {
           later = error.number == EMFILE || error.number == ENFILE;
-          if (!later) throw;
+          if (!later && error.number != ENOENT) throw;
         }
       });
       if (later) return;
@@ -297,16 +306,59 @@ class LogStore::Impl {
     }
   }
 
+  std::string path_of(std::uint64_t segment) const {
+    return options_.folder + "/" + storage::segment_name(segment);
+  }
+
+  // Writes the current segment again if it was deleted, because the next start could not tell that
+  // the log has lost its end. REQUIRES: writing_ is held.
+  void keep_name() try {
+    next_name_check_ = std::chrono::steady_clock::now() + between_name_checks;
+    const std::string path = path_of(current_.number());
+    is_nameless_ = !files_.exists(path);
+    if (is_nameless_) {
+      if (!content_ || !files_.exists(options_.folder + "/lock"))
+        fail(path + " was deleted or moved while the node ran: put the data directory back, or " +
+             "start the node with an empty one so that it copies the data from the other members");
+      current_ = storage::make_segment(files_, options_.folder, current_.number(), current_.size(),
+                                       content_->read(0, current_.used()));
+      content_.reset();
+      is_nameless_ = false;
+      operator_.warning("a segment of the log was deleted, and is written again", {{"file", path}});
+    }
+    if (!content_) content_ = files_.open(path);
+  } catch (const FileError& error) {
+    if (!storage::may_pass(error)) throw;  // otherwise the next check tries again
+  }
+
+  // The node keeps running, because its memory may now hold the only copy of the data.
+  void report_missing() {
+    const std::lock_guard deleting(deleting_);
+    std::unique_lock guard(mutex_);
+    const std::vector<storage::Used> used(shared_.segments.begin(), shared_.segments.end() - 1);
+    guard.unlock();
+    for (const storage::Used& one : used) {
+      if (files_.exists(path_of(one.segment)) || !missing_.insert(one.segment).second) continue;
+      operator_.error(
+          "a segment of the log was deleted, so this node may be unable to start again; take a "
+          "backup, and put the file back or start the node with an empty data directory",
+          {{"file", path_of(one.segment)}});
+    }
+  }
+
   template <class Work>
   void final_unless_done(Work work) {
     if (const std::string reason = failure(); !reason.empty()) throw StorageFailed(reason);
     try {
       work();
     } catch (const FileError& error) {
-      const std::lock_guard guard(mutex_);
-      shared_.failure = advice(error);
-      throw StorageFailed(shared_.failure);
+      fail(advice(error));
     }
+  }
+  [[noreturn]] void fail(const std::string& reason) {
+    const std::lock_guard guard(mutex_);
+    shared_.failure = reason;
+    throw StorageFailed(reason);
   }
   std::string failure() const {
     const std::lock_guard guard(mutex_);
@@ -328,7 +380,9 @@ class LogStore::Impl {
   // Goes on in the next segment, with as many frames as it takes; says how many bytes those were.
   std::size_t roll(std::string_view frames) {
     const std::uint64_t least = storage::header_size(log_.cluster) + storage::first_size(frames);
+    keep_name();
     current_ = next_segment(current_.number() + 1, least);
+    content_.reset();
     const auto first = std::get<wire::LogFrame>(wire::read_log_record(frames)).record;
     Header header = log_;
     header.segment = current_.number();
@@ -345,16 +399,17 @@ class LogStore::Impl {
     }
     // In one write, since a crash may keep one of two.
     put(beginning + std::string(frames.substr(0, part)));
+    keep_name();
     return part;
   }
 
   // The spare, if it is there and large enough; waits for one that is being made.
   OpenSegment next_segment(std::uint64_t number, std::uint64_t least) {
     const std::lock_guard making(making_);
-    bool fits = false;
+    bool fits = files_.exists(path_of(number));
     {
       const std::lock_guard guard(mutex_);
-      fits = shared_.spare && shared_.spare.size() >= least;
+      fits = fits && shared_.spare && shared_.spare.size() >= least;
       if (shared_.spare && !fits) shared_.total -= shared_.spare.size();
     }
     if (!fits) {
@@ -379,6 +434,7 @@ class LogStore::Impl {
 
   Files& files_;
   const StorageOptions options_;
+  Log& operator_;
   std::unique_ptr<File> lock_;
   Header log_;
 
@@ -390,8 +446,13 @@ class LogStore::Impl {
   std::uint32_t chain_ = 0;
   std::string waiting_, scratch_;
 
-  OpenSegment current_;         // of the thread that writes
-  std::uint64_t position_ = 0;  // likewise: bytes of all record frames
+  std::mutex writing_;  // guards the next three; before making_
+  OpenSegment current_;
+  std::unique_ptr<File> content_;  // the same file, for reading; null while descriptors are short
+  std::chrono::steady_clock::time_point next_name_check_;
+  std::atomic<bool> is_nameless_ = false;  // current_ is deleted, and no room was found for a copy
+  std::set<std::uint64_t> missing_;        // segments that were reported; guarded by deleting_
+  std::uint64_t position_ = 0;             // of the thread that writes: bytes of all record frames
   std::atomic<std::uint64_t> format_2_from_ = 0;
 
   std::mutex making_;    // held while a segment is made; before mutex_

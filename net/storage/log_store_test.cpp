@@ -309,6 +309,53 @@ TEST_CASE("segments that hold only released records go, and the rest opens") {
   CHECK(sentence(files, small_log(1024)).find(missing) != std::string::npos);
 }
 
+TEST_CASE("segments that another program deletes") {
+  FaultyFiles files;
+  Warnings warnings;
+  StorageOptions options = small_log(1024);
+  options.releases = true;
+  Records all = some_records(12);
+  std::optional<LogStore> store(std::in_place, files, options, warnings);
+  write_all(*store, all);
+  const std::string current = files.names.rbegin()->first;
+  files.create("data/lock");
+  SUBCASE("the current one is written again, as soon as there is space") {
+    files.remove(current);
+    files.space = files.used();
+    store->prepare();
+    CHECK(store->is_full());
+    files.space = UINT64_MAX;
+    store->prepare();
+    CHECK(store->has_room());
+    CHECK(warnings.messages.size() == 1);
+  }
+  SUBCASE("the current one is written again before the next one begins") { files.remove(current); }
+  SUBCASE("the next one is made again") {
+    store->prepare();
+    REQUIRE(files.names.rbegin()->first != current);
+    files.remove(std::string(files.names.rbegin()->first));
+  }
+  SUBCASE("an earlier one does not stop the log, and is not missed once it is released") {
+    files.remove("data/segment-00000001");
+    store->prepare();
+    store->release(all.size());
+    CHECK_NOTHROW(store->prepare());
+    return;
+  }
+  SUBCASE("the whole directory is not made again") {
+    files.names.clear();
+    CHECK_THROWS_AS(store->prepare(), StorageFailed);
+    CHECK(files.names.empty());
+    return;
+  }
+  const Records more(3, std::string(600, 'm'));
+  write_all(*store, more);
+  all.insert(all.end(), more.begin(), more.end());
+  store.reset();
+  files.cut_power();
+  CHECK(reopened(files, warnings, options) == all);
+}
+
 TEST_CASE("a crash while segments are deleted leaves no gap") {
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
     CAPTURE(seed);
