@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
+#include "core/base/check.hpp"
 #include "node/services/files/hashing.hpp"
 
 namespace lockstep::node {
@@ -35,40 +35,37 @@ void ChunkWriter::resume() {
   if (!is_full_) start();
 }
 
-void ChunkWriter::retry() { start(); }
-
-void ChunkWriter::start() {
-  constexpr std::size_t most_at_once = 8;  // chunks; the next ones are asked for meanwhile
-  if (is_busy_) return;
-  const auto batch = std::make_shared<std::vector<std::shared_ptr<Arrival>>>();
-  for (std::size_t next = written_; next < arrivals_.size() && batch->size() < most_at_once &&
-                                    arrivals_[next]->download->is_logged;
-       ++next)
-    batch->push_back(arrivals_[next]);
-  if (batch->empty()) return;
-  is_busy_ = true;
-  const auto done = std::make_shared<std::size_t>(0);
-  worker_.give(
-      [batch, done] {
-        for (const auto& each : *batch) {
-          if (!verify_and_write(*each)) return;
-          ++*done;
-        }
-      },
-      [this, batch, done] {
-        is_busy_ = false;
-        is_full_ = *done < batch->size();
-        written_ += *done;
-        resume();
-        on_progress_();
-      });
+void ChunkWriter::retry() {
+  if (!is_full_ || worker_.waiting() > 0) return;
+  skips_ = false;
+  given_ = written_;
+  start();
 }
 
-std::optional<ChunkWriter::Arrival> ChunkWriter::take_written() {
-  if (written_ == 0) return std::nullopt;
+// No job waits for the end of another to be heard: the node may be away at its log meanwhile.
+void ChunkWriter::start() {
+  for (; given_ < arrivals_.size() && arrivals_[given_]->download->is_logged; ++given_) {
+    const auto is_done = std::make_shared<bool>(false);
+    worker_.give(
+        [this, is_done, arrival = arrivals_[given_]] {
+          *is_done = !skips_ && verify_and_write(*arrival);
+          skips_ = !*is_done;
+        },
+        [this, is_done] {
+          is_full_ = !*is_done;
+          if (*is_done) ++written_;
+          resume();
+          on_progress_();
+        });
+  }
+}
+
+ChunkWriter::Arrival ChunkWriter::take_written() {
+  check(has_written(), "only a written chunk is taken");
   Arrival arrival = std::move(*arrivals_.front());
   arrivals_.pop_front();
   --written_;
+  --given_;
   return arrival;
 }
 

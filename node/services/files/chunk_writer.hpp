@@ -8,7 +8,6 @@
 #include <deque>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
 
 #include "core/flood/types.hpp"
@@ -49,7 +48,8 @@ class ChunkWriter {
   void resume();
   // Also writes what found no room.
   void retry();
-  [[nodiscard]] std::optional<Arrival> take_written();
+  [[nodiscard]] bool has_written() const { return written_ > 0; }
+  [[nodiscard]] Arrival take_written();
 
   [[nodiscard]] bool is_full() const { return is_full_; }
   // How long the oldest chunk has been waiting.
@@ -59,9 +59,10 @@ class ChunkWriter {
   void start();
 
   std::function<void()> on_progress_;
-  std::deque<std::shared_ptr<Arrival>> arrivals_;  // the first `written_` are done
-  std::size_t written_ = 0;
-  bool is_busy_ = false, is_full_ = false;
+  std::deque<std::shared_ptr<Arrival>> arrivals_;
+  std::uint32_t written_ = 0, given_ = 0;  // so many of the first are done, and went to the worker
+  bool is_full_ = false;
+  bool skips_ = false;  // the chunks behind one without room; the worker's while it has jobs
   Worker worker_;
 };
 

@@ -98,7 +98,9 @@ KeepGoing FilesDriver::keep_going() {
 void FilesDriver::end_of_burst(Duration sync) {
   if (!is_started_) return;
   synced(sync);
-  for (std::string& title : std::exchange(unsaved_, {})) order(flood::Unshare{std::move(title)});
+  if (!unsaved_.empty()) {
+    for (std::string& title : std::exchange(unsaved_, {})) order(flood::Unshare{std::move(title)});
+  }
   if (std::exchange(has_finished_, false)) save_hashed([] {});
   take_written();
   tend_checkpoints(checkpoint_every_);
@@ -243,26 +245,25 @@ void FilesDriver::take_chunk(NodeId from, const ChunkMessage& chunk) {
 
 // While chunks cannot be written or logged, the machine asks for no more and blames no source.
 void FilesDriver::take_written() {
-  while (has_room()) {
-    const auto arrival = writer_.take_written();
-    if (!arrival) break;
-    const std::shared_ptr<Download>& download = arrival->download;
-    if (!arrival->failure.empty()) give_up(download, arrival->failure);
+  while (writer_.has_written() && has_room()) {
+    const ChunkWriter::Arrival arrival = writer_.take_written();
+    const std::shared_ptr<Download>& download = arrival.download;
+    if (!arrival.failure.empty()) give_up(download, arrival.failure);
     if (download_of(download->id) != download ||
-        !machine().transfers().wants(arrival->from, download->id, arrival->number)) {
-      take_chunk(arrival->from, {download->id, arrival->number, arrival->bytes});
+        !machine().transfers().wants(arrival.from, download->id, arrival.number)) {
+      take_chunk(arrival.from, {download->id, arrival.number, arrival.bytes});
       continue;
     }
     flood::Content content;
-    content.known = {arrival->hash, static_cast<std::uint32_t>(arrival->bytes.size())};
-    if (arrival->hash == arrival->wanted) {
+    content.known = {arrival.hash, static_cast<std::uint32_t>(arrival.bytes.size())};
+    if (arrival.hash == arrival.wanted) {
       ++counts_.chunks_received;
-      counts_.bytes_received += arrival->bytes.size();
-      outcomes_[download->part.title()].senders.insert(arrival->from);
+      counts_.bytes_received += arrival.bytes.size();
+      outcomes_[download->part.title()].senders.insert(arrival.from);
     } else {
       ++counts_.false_chunks;
     }
-    receive(arrival->from, flood::Chunk{download->id, arrival->number, std::move(content)});
+    receive(arrival.from, flood::Chunk{download->id, arrival.number, std::move(content)});
   }
   if (writer_.is_full() && !is_paused_) ++counts_.lost;
   const bool pauses = is_out_of_room() || writer_.delay() > pause_after_;

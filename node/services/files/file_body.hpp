@@ -1,4 +1,5 @@
-// FileBody: the content of a file as the body of an answer. A worker reads it one piece ahead.
+// FileBody: the content of a file as the body of an answer. A worker reads the pieces that are
+// not in memory, one piece ahead.
 #pragma once
 
 #include <algorithm>
@@ -28,8 +29,11 @@ class FileBody final : public net::HttpBody {
   }
   [[nodiscard]] bool read(std::string& out) override {
     if (!next_->is_good) return false;
-    out += next_->bytes;
     at_ += next_->bytes.size();
+    if (out.empty())
+      out.swap(next_->bytes);
+    else
+      out += next_->bytes;
     if (!done()) read_ahead();
     return true;
   }
@@ -45,10 +49,13 @@ class FileBody final : public net::HttpBody {
 
   void read_ahead() {
     if (!next_) next_ = std::make_shared<Piece>();
-    next_->is_read = false;
+    std::string& bytes = next_->bytes;
+    bytes.resize(std::min(size() - at_, piece_size));
+    next_->is_good = next_->is_read =
+        read_cached(*file_, at_, bytes.data(), bytes.size()) == stamp_;
+    if (next_->is_read) return;
     reader_.give(
         [piece = next_, file = file_, stamp = stamp_, at = at_] {
-          piece->bytes.resize(std::min(stamp.size - at, piece_size));
           piece->is_good = read_at(*file, at, piece->bytes.data(), piece->bytes.size()) &&
                            FileStore::stamp_of(*file) == stamp;
         },

@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/uio.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -35,6 +36,22 @@ bool read_at(const Descriptor& file, std::uint64_t offset, char* into, std::size
     size -= static_cast<std::size_t>(got);
   }
   return true;
+}
+
+std::optional<FileStamp> read_cached(const Descriptor& file, std::uint64_t offset, char* into,
+                                     std::size_t size) {
+  constexpr unsigned wanted = STATX_SIZE | STATX_MTIME | STATX_INO;
+  iovec piece{};
+  piece.iov_base = into;
+  piece.iov_len = size;
+  struct statx about {};
+  if (::preadv2(file.fd(), &piece, 1, static_cast<off_t>(offset), RWF_NOWAIT) !=
+          static_cast<ssize_t>(size) ||
+      ::statx(file.fd(), "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC, wanted, &about) != 0)
+    return std::nullopt;
+  return FileStamp{about.stx_size,
+                   about.stx_mtime.tv_sec * std::int64_t{1'000'000'000} + about.stx_mtime.tv_nsec,
+                   about.stx_ino};
 }
 
 bool write_at(const Descriptor& file, std::uint64_t offset, std::string_view bytes) {

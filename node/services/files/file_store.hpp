@@ -65,6 +65,10 @@ class FileStore {
 // All `size` bytes from there, or false.
 [[nodiscard]] bool read_at(const Descriptor& file, std::uint64_t offset, char* into,
                            std::size_t size);
+// Reads only what the kernel has in memory, and returns the file's stamp. Nothing: the read would
+// have to wait for the disk, or the file system cannot tell.
+[[nodiscard]] std::optional<FileStamp> read_cached(const Descriptor& file, std::uint64_t offset,
+                                                   char* into, std::size_t size);
 [[nodiscard]] bool write_at(const Descriptor& file, std::uint64_t offset, std::string_view bytes);
 
 }  // namespace lockstep::node

@@ -1,8 +1,4 @@
 // FilesDriver: what leaves this member. The reader looks at a file before anybody hears of it.
-#include <fcntl.h>
-#include <sys/stat.h>
-#include <sys/uio.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -20,20 +16,6 @@ constexpr std::size_t uploads_at_a_time = 8;  // chunks that are read and sent i
 constexpr std::size_t most_waiting_uploads = 4096, most_waiting_looks = 1024;
 
 constexpr std::size_t most_served = 16;  // files that are kept open
-
-// Reads only what the kernel has in memory, and returns the file's stamp. Nothing: the read would
-// have to wait for the disk, or the file system cannot tell.
-std::optional<FileStamp> read_cached(const Descriptor& file, std::uint64_t offset, iovec into) {
-  constexpr unsigned wanted = STATX_SIZE | STATX_MTIME | STATX_INO;
-  struct statx about {};
-  if (::preadv2(file.fd(), &into, 1, static_cast<off_t>(offset), RWF_NOWAIT) !=
-          static_cast<ssize_t>(into.iov_len) ||
-      ::statx(file.fd(), "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC, wanted, &about) != 0)
-    return std::nullopt;
-  return FileStamp{about.stx_size,
-                   about.stx_mtime.tv_sec * std::int64_t{1'000'000'000} + about.stx_mtime.tv_nsec,
-                   about.stx_ino};
-}
 
 }  // namespace
 
@@ -104,7 +86,7 @@ bool FilesDriver::upload_from_memory(NodeId to, const flood::Listing& listing,
   const std::size_t size = flood::size_of_chunk(listing.size, number);
   message_.clear();
   const auto stamp = read_cached(*file->second, std::uint64_t{number} * flood::chunk_size,
-                                 {write_chunk(listing.file, number, size, message_), size});
+                                 write_chunk(listing.file, number, size, message_), size);
   if (!stamp || hashed_.state_of(listing, *stamp) == HashedFiles::State::changed) return false;
   ++counts_.chunks_sent;
   counts_.bytes_sent += size;
