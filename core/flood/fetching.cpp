@@ -19,11 +19,11 @@ std::optional<std::uint32_t> Fetching::next_chunk(const Supplier& supplier) cons
   if (suppliers.size() == 1 && at < chunks()) return at;  // all are as rare
   for (; at < chunks() && looked < choices; at = supplier.has->next_without(taken, at + 1)) {
     ++looked;
-    std::size_t owners = 0;
-    for (const auto& [node, other] : suppliers) owners += other.has && other.has->test(at);
-    if (!rarest || owners < fewest) {
+    std::size_t holders = 0;
+    for (const auto& [node, other] : suppliers) holders += other.has && other.has->test(at);
+    if (!rarest || holders < fewest) {
       rarest = at;
-      fewest = owners;
+      fewest = holders;
     }
   }
   return rarest;

@@ -119,7 +119,7 @@ TEST_CASE("a peer has five searches open; others wait, and more are refused") {
 }
 
 TEST_CASE("an expanding search widens its ring until something is found, or as far as it is told") {
-  for (const std::uint8_t told : {0, 3, 7}) {
+  for (const std::uint8_t told : std::initializer_list<std::uint8_t>{0, 3, 7}) {
     Flood peer = linked(3, {1});
     const Search search{.text = "a", .strategy = Strategy::ring, .ttl = told};
     Out out = step(peer, t1, request(5, search));
