@@ -106,10 +106,46 @@ void draw_crash_while_moving(Sketch& sketch) {
   faults.push_back({{"after", "0 s"}, {"until", until}, {"crash", "all"}, {"for", down}});
 }
 
+// Whether a new voter may have to copy values that count only with more than one witness.
+bool gathers_from_witnesses(const Json& scenario) {
+  const Json config = scenario.value("config", Json::object());
+  if (config.value("quorum", "") == "majority" || config.value("f", 1) == 0) return false;
+  const Json& faults = scenario["faults"];
+  return std::any_of(faults.begin(), faults.end(), [](const Json& fault) {
+    return fault.contains("wipe") || fault.contains("change_members");
+  });
+}
+
+// Such a voter is sure to get an acknowledged value only if no witness has overwritten it
+// (scenarios/advanced_bully/witnesses_disagree.json).
+void write_each_key_once(Sketch& sketch) {
+  Json faults = Json::array();
+  bool dropped = false;
+  for (const Json& fault : sketch.scenario["faults"]) {
+    dropped = fault.contains("act") || (dropped && fault.contains("after"));
+    if (!dropped) faults.push_back(fault);
+  }
+  for (const char* verb : {"act", "act_large"}) {
+    const Duration at = sketch.calm * sketch.dice.between(1, 80) / 100;
+    faults.push_back({{"at", to_text(at)}, {verb, "coordinator"}});
+  }
+  sketch.scenario["faults"] = faults;
+}
+
+// A longer period spreads the requests, so that each action ends before the next is requested. A
+// leader must then notice its fault without the help of a waiting action.
+std::optional<Duration> sparse_action_owed(const Scenario& scenario, const Harms& harms) {
+  const auto owed = action_owed(scenario, harms);
+  return owed ? std::optional(*owed * 4) : std::nullopt;
+}
+
 void draw_advanced_bully_workload(Sketch& sketch) {
+  Dice& dice = sketch.dice;
   draw_crash_while_moving(sketch);
-  if (sketch.dice.one_in(3)) draw_backlog(sketch);
-  if (sketch.dice.one_in(2)) draw_lasting_fault(sketch, {"act"}, action_owed);
+  if (gathers_from_witnesses(sketch.scenario)) return write_each_key_once(sketch);
+  if (dice.one_in(3)) draw_backlog(sketch);
+  if (dice.one_in(4)) return;
+  draw_lasting_fault(sketch, {"act"}, dice.one_in(2) ? action_owed : sparse_action_owed);
 }
 
 std::vector<FaultKind> advanced_bully_survives() {
