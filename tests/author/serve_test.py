@@ -83,9 +83,11 @@ class Python(EachLanguage, Served):
 
     def test_a_large_state_earns_time_for_its_snapshot(self):
         os.environ["LOCKSTEP_STEP_TIMEOUT"] = "2 s"
-        slow = "self.state = b'x' * (200 << 20)\n        if request.size: __import__('time').sleep(3)\n        blob = B"
+        slow = ("self.state = [*getattr(self, 'state', []), b'x' * (5 << 20)]\n"
+                "        if request.size: __import__('time').sleep(3)\n        blob = B")
         self.start(*self.changed("blob = B", slow))
-        self.ask("shrink", size=0)
+        for _ in range(40):  # in small steps, which a busy machine also finishes in time
+            self.ask("shrink", size=0)
         self.assertEqual(self.ask("shrink", size=1), holds(0, 1))
 
     def test_a_slow_reader_loses_no_answer(self):

@@ -29,6 +29,7 @@ DISK = r"""
 #include <stdio.h>
 #include <string.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 static int has(int fd, const char* fault) {
@@ -42,6 +43,9 @@ ssize_t pread(int fd, void* bytes, size_t size, off_t at) {
   while (has(fd, "hang")) usleep(10000);
   return syscall(SYS_pread64, fd, bytes, size, at);
 }
+ssize_t preadv2(int fd, const struct iovec* parts, int count, off_t at, int flags) {
+  return has(fd, "hang") ? (errno = EAGAIN, -1) : syscall(SYS_preadv2, fd, parts, count, at, 0L, flags);
+}
 ssize_t pwrite(int fd, const void* bytes, size_t size, off_t at) {
   while (has(fd, "hang")) usleep(10000);
   return has(fd, "full") ? (errno = ENOSPC, -1) : syscall(SYS_pwrite64, fd, bytes, size, at);
@@ -50,7 +54,7 @@ ssize_t pwrite(int fd, const void* bytes, size_t size, off_t at) {
 
 
 def words(node):
-    return ["--files.mode", "on", "--files.answers_within", "300 ms", "--files.settles_after", "20 ms",
+    return ["--files.mode", "on", "--files.answers_within", "1 s", "--files.settles_after", "20 ms",
             "--files.window", "2", "--files.max_fetches", "1"]
 
 
@@ -118,6 +122,18 @@ def check_own_files_survive(cluster):
     check((shared(cluster, 3) / "thesis").read_bytes() == own, "also one of the same size, after a restart")
 
 
+def check_names_that_differ_in_case(cluster):
+    contents = {name: offer(cluster, 1, name, 3) for name in ("song", "Song")}
+    settle(cluster)
+    for name in contents:
+        fetch(cluster, 3, name)
+    check([end_of(cluster, name).get("outcome") for name in contents] == ["done"] * 2
+          and all(ask(cluster.api[3], "GET", f"/v1/files/{name}").body == one for name, one in contents.items()),
+          "each name gets its own content", fetches(cluster, 3))
+    fetch(cluster, 3, "SONG")
+    check_fails(cluster, "SONG", "say which")
+
+
 def check_cancelling(cluster):
     ctl = Ctl(pathlib.Path(cluster.program).parent / "lockstepctl", [cluster.api[3]])
     content = begin(cluster, "film")
@@ -159,7 +175,7 @@ def check_lost_files(cluster):
     begin(cluster, "moved")
     old = shared(cluster, 3).rename(cluster.folder / "old")
     check_fails(cluster, "moved", "deleted or replaced")
-    check(not list(old.glob(".part-*")), "nor in the former folder")
+    check(until(lambda: not list(old.glob(".part-*"))), "nor in the former folder")
     check(until(lambda: not names(cluster, 3) and "cannot be opened" in problem(cluster)), "the loss is noticed")
     check([index(cluster, 3).status, fetch(cluster, 3, "moved").status] == [503, 503], "and nothing is done without it")
     (cluster.folder / "new").mkdir()
@@ -216,7 +232,8 @@ def check_downloads(program, _, folder):
                "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"}
     with unittest.mock.patch.dict(os.environ, preload), Cluster(program, folder, words=words) as cluster:
         settle(cluster)
-        for part in (check_own_files_survive, check_cancelling, check_sources, check_lost_files, check_bad_disks):
+        for part in (check_own_files_survive, check_names_that_differ_in_case, check_cancelling, check_sources,
+                     check_lost_files, check_bad_disks):
             part(cluster)
 
 

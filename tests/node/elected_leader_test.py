@@ -31,7 +31,7 @@ def guards(cluster, *nodes, key="bed"):
 
 def check_gives_way(cluster):
     check(until(lambda: guards(cluster, 1, 2)), "another member takes guarded writes", election(cluster, 2))
-    check(not election(cluster, 3)["can_lead"], "the former leader says that it cannot lead")
+    check(until(lambda: not election(cluster, 3)["can_lead"]), "the former leader says that it cannot lead")
     check(until(lambda: ask(cluster.api[3], "POST", "/v1/guarded/bed", "taken").status == 307), "and redirects")
 
 
@@ -52,7 +52,8 @@ def check_bad_disk(program, ctl_program, folder):
         process, unlimited = cluster.processes[3].pid, resource.RLIM_INFINITY
         resource.prlimit(process, resource.RLIMIT_FSIZE, (SEGMENT - 4096, unlimited))
         check(until(lambda: put(cluster, 1, "k", "v" * 500_000) is not None
-                    and not ask(cluster.api[3], "GET", "/v1/status").json()["disk"]["room"]), "the disk fills up")
+                    and not ask(cluster.api[3], "GET", "/v1/status").json()["disk"]["room"], 120),
+              "the disk fills up")
         check_gives_way(cluster)
         check(until(lambda: cluster.post(1, 1)), "messages are posted")
         resource.prlimit(process, resource.RLIMIT_FSIZE, (unlimited, unlimited))

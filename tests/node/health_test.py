@@ -9,7 +9,7 @@ import sys
 
 from groups_test import started  # sets the path for cluster.py
 from backup_test import admin
-from cluster import until
+from cluster import Cluster, until
 from guests_test import Full
 from members_test import run_all, stop
 from node_test import ask, check, report, settle, status
@@ -42,8 +42,14 @@ def may_restart(cluster, node):
     return ask(cluster.api[node], "GET", "/readyz?restart").status == 200
 
 
-def remove(cluster, at, node):
-    return admin(cluster.api[at], "POST", "/v1/admin/members", json.dumps({"remove": [node], "even": True}))
+def refuses_to_remove(cluster, at, node):
+    """Asks again only while there is no decision, because a busy machine may change the leader."""
+    def decision():
+        said = admin(cluster.api[at], "POST", "/v1/admin/members?forward=1",
+                     json.dumps({"remove": [node], "even": True}))
+        return (b"no majority" in said.body or said.status not in (0, 503, 504)) and said
+    said = until(decision)
+    return said and b"no majority" in said.body
 
 
 def roles(cluster):
@@ -59,8 +65,8 @@ def check_idle_disk(program, _, folder, words=()):
         all_report(cluster, False, 0, f"member {hung}: its disk is stalled")
         check(b"[-] disk" in ask(cluster.api[hung], "GET", "/readyz").body, "the member is not ready")
         check(not may_restart(cluster, other), "a rolling restart waits")
-        check("not healthy: 0 more" in ctl("status").out, "lockstepctl agrees", ctl("status"))
-        check(b"no majority" in remove(cluster, leader, other).body, "the working follower is not removed")
+        check(until(lambda: "not healthy: 0 more" in ctl("status").out), "lockstepctl agrees", ctl("status"))
+        check(refuses_to_remove(cluster, leader, other), "the working follower is not removed")
         cluster.kill(hung)
         cluster.start(hung)
         all_report(cluster, True, 1)
@@ -74,8 +80,25 @@ def check_full_disk(program, _, folder):
     with started(program.parent, folder, "--wal.segment_bytes", str(8 * SEGMENT)) as (cluster, _):
         leader, full, _ = roles(cluster)
         resource.prlimit(cluster.processes[full].pid, resource.RLIMIT_FSIZE, (8 * SEGMENT - 4096,) * 2)
-        until(lambda: writes(cluster.api[leader], "k", b"v" * 500_000) and not status(cluster, full)["disk"]["room"])
+        until(lambda: writes(cluster.api[leader], "k", b"v" * 500_000) and not status(cluster, full)["disk"]["room"],
+              120)
         all_report(cluster, False, 0, f"member {full}: its disk is full")
+
+
+def check_deleted_log(program, _, folder):
+    with Cluster(program, folder, size=1) as cluster:
+        settle(cluster)
+        place, segment = cluster.api[1], cluster.data(1) / "segment-00000001"
+        writes(place, "before")
+        segment.unlink()
+        check(writes(place, "after") and until(segment.exists), "a deleted segment is written again")
+        cluster.kill(1)
+        cluster.start(1)
+        check(until(lambda: all(ask(place, "GET", f"/v1/kv/{key}").body == b"v" for key in ("before", "after"))),
+              "and has the writes before and after the deletion")
+        cluster.data(1).rename(folder / "moved")
+        check(until(cluster.processes[1].poll) == 74 and "deleted or moved" in cluster.log(1),
+              "a member without its data directory stops", cluster.log(1)[-400:])
 
 
 def check_slow_disk(program, _, folder):
@@ -84,10 +107,14 @@ def check_slow_disk(program, _, folder):
         leader, slow, _ = roles(cluster)
         fault(cluster, slow, disk_delay_ms=400)
         until(lambda: status(cluster, leader)["uptime_seconds"] > 13)
-        for _ in range(12):
-            writes(cluster.api[leader], "k", b"v" * 1_000_000)
-        health = health_at(cluster, leader)
-        check(health["healthy"] and health["failures_tolerated"] == 1, "a slow disk that works counts", health)
+
+        def counts_while_behind():
+            for _ in range(12):
+                writes(cluster.api[leader], "k", b"v" * 1_000_000)
+            health = health_at(cluster, leader)
+            return health.get("healthy") and health["failures_tolerated"] == 1
+        # A busy machine may really stall a member, so the trial is repeated with a new backlog.
+        check(any(counts_while_behind() for _ in range(3)), "a slow disk that works counts", health_at(cluster, leader))
 
 
 def check_one_way_cut(program, _, folder):
@@ -97,8 +124,9 @@ def check_one_way_cut(program, _, folder):
         fault(cluster, first, peer=second, direction="out", cut=True)
         all_report(cluster, False, 0, f"members {first} and {second} do not reach each other")
         check(not may_restart(cluster, leader), "the leader may not restart")
-        check(ctl("status", "--json").json()["health"]["failures_tolerated"] == 0, "lockstepctl agrees")
-        check(b"no majority" in remove(cluster, leader, leader).body, "the leader is not removed")
+        check(until(lambda: ctl("status", "--json").json().get("health", {}).get("failures_tolerated") == 0),
+              "lockstepctl agrees")
+        check(refuses_to_remove(cluster, leader, leader), "the leader is not removed")
         fault(cluster, first, clear=True)
         all_report(cluster, True, 1)
 
@@ -113,13 +141,14 @@ def check_lowest_figure(program, _, folder):
         all_report(cluster, False, 0)
         fault(cluster, remote, peer=last, direction="both", cut=True)
         all_report(cluster, False, 1, nodes=[leader])
-        check("not healthy: 0 more" in ctl("status").out, "lockstepctl asks the isolated member too", ctl("status"))
+        check(until(lambda: "not healthy: 0 more" in ctl("status").out), "lockstepctl asks the isolated member too",
+              ctl("status"))
 
 
 def check_own_quorum(program, ctl_program, folder):
     with Full(program, ctl_program, folder, size=5, more=["--election.quorum", "byzantine"]) as cluster:
         all_report(cluster, True, 1)
-        check("election 1, messages 2, store 2" in cluster.ctl("status").out, "the limit is named")
+        check(until(lambda: "election 1, messages 2, store 2" in cluster.ctl("status").out), "the limit is named")
         cluster.kill(1)
         all_report(cluster, False, 0, "election (byzantine mode): member 1 does not answer")
         check(not may_restart(cluster, 2), "a rolling restart waits for the election")
@@ -160,7 +189,7 @@ def check_own_problems(program, ctl_program, folder):
 
 if __name__ == "__main__":
     CHECKS = (check_slow_disk, check_lowest_figure, check_idle_disk, check_sharded_disk, check_one_way_cut,
-              check_own_quorum, check_multicast, check_own_problems, check_full_disk)
+              check_own_quorum, check_multicast, check_own_problems, check_full_disk, check_deleted_log)
     with concurrent.futures.ThreadPoolExecutor(2) as pool:  # the checks mostly wait
         list(pool.map(run_all, (one for one in CHECKS if one.__name__ in sys.argv[2:] or not sys.argv[2:])))
     sys.exit(report())

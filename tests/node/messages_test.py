@@ -226,10 +226,13 @@ def check_all_restarted(cluster):
 def check_alone(cluster):
     """The leader loses its majority: a post waits and is unknown, and the next one is refused."""
     alone = leader = settle(cluster, "before one is alone")
-    for node in [n for n in list(cluster.processes) if n != alone]:
-        cluster.kill(node)
+    others = [n for n in cluster.processes if n != alone]
+    for node in others:  # without waiting for their ends, because the post must arrive before the leader steps down
+        cluster.processes[node].kill()
     name = f"{random.getrandbits(63) | 1}.1"
     answer = post(cluster, alone, b"alone", name, timeout=20)
+    for node in others:
+        cluster.kill(node)
     check(answer.status == 504 and answer.json() == {"outcome": "unknown", "reason": "timed_out"},
           "without a majority nothing is done", answer)
     check(until(lambda: lamport(cluster, alone).get("stands_aside") == "no_majority"), "the leader steps down", lamport(cluster, alone))
@@ -401,15 +404,14 @@ def check_gives_way(cluster, reason, begin, end):
 
 def check_strain(program, folder):
     segment = 8 << 20
-    flags = ["--messages.mode", "replicated", "--wal.segment_bytes", str(segment)]
-    with Cluster(program, folder, words=lambda node: flags) as cluster:
+    with Cluster(program, folder, words=words("replicated", "--wal.segment_bytes", str(segment))) as cluster:
         def fault(**what):
             answer = ask(cluster.api[3], "POST", "/v1/admin/faults", json.dumps(what), {"Authorization": f"Bearer {TOKEN}"})
             check(answer.status == 200, "a fault is set", answer)
 
         def fill_disk():
             resource.prlimit(cluster.processes[3].pid, resource.RLIMIT_FSIZE, (segment - 4096, resource.RLIM_INFINITY))
-            check(until(lambda: ask(cluster.api[1], "PUT", "/v1/kv/k?forward=1", b"v" * 500_000) and not lamport(cluster, 3)["room"]),
+            check(until(lambda: ask(cluster.api[1], "PUT", "/v1/kv/k?forward=1", b"v" * 500_000) and not lamport(cluster, 3)["room"], 120),
                   "the disk fills up")
         check(until(lambda: ask(cluster.api[1], "GET", "/v1/members").json().get("cluster_id")), "the cluster is bootstrapped")
         check_backlog(cluster, 1)

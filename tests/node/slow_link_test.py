@@ -16,6 +16,7 @@ import threading
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
+from addresses import tls_words  # noqa: E402
 from cluster import free_ports, until  # noqa: E402
 from files_test import arrives, fetch, index, settle, shared  # noqa: E402
 from guests_test import Full  # noqa: E402
@@ -68,12 +69,14 @@ class SlowRelay:
 class SlowToFirst(Full):
     """Member 1 receives through the relay."""
 
-    def __init__(self, *where):
-        super().__init__(*where)
+    def __init__(self, program, ctl_program, folder, has_tls):
+        super().__init__(program, ctl_program, folder)
+        self.tls = tls_words(folder) if has_tls else lambda node: []
         self.relay = SlowRelay(int(self.peer[1].split(":")[1]), *free_ports(1))
 
     def words_of(self, node):
-        return super().words_of(node) + (["--listen.peer", f"127.0.0.1:{self.relay.target}"] if node == 1 else [])
+        behind_relay = ["--listen.peer", f"127.0.0.1:{self.relay.target}"] if node == 1 else []
+        return [*super().words_of(node), *behind_relay, *map(str, self.tls(node))]
 
     def check_backlog(self, what, most):
         backlogs, self.relay.backlogs = self.relay.backlogs, []
@@ -81,8 +84,8 @@ class SlowToFirst(Full):
               sorted(backlogs)[::10])
 
 
-def check_bulk_yields(*where):
-    with SlowToFirst(*where) as cluster:
+def check_bulk_yields(*where, has_tls=False):
+    with SlowToFirst(*where, has_tls) as cluster:
         founded(cluster)
         settle(cluster)
         content = random.randbytes(2 * BYTES_PER_S)
@@ -100,5 +103,9 @@ def check_bulk_yields(*where):
         cluster.check_backlog("the catch-up", 300_000)
 
 
+def check_bulk_yields_over_tls(*where):
+    check_bulk_yields(*where, has_tls=True)
+
+
 if __name__ == "__main__":
-    sys.exit(run_all(check_bulk_yields))
+    sys.exit(run_all(check_bulk_yields, check_bulk_yields_over_tls))
