@@ -16,6 +16,9 @@ majority. Each campaign has its own range of seeds. A mutant is *killed* when a 
 The seed columns count the seeds up to the first finding, as the median and the worst case over the campaigns. `>` means
 that a campaign ended without a finding. The times are medians for one campaign, in simulated and wall-clock seconds.
 The last three columns describe the first finding after `lockstep shrink`.
+
+A row without a wall-clock time was measured with one worker, on a build in which the patched files were not fully
+optimised. That changes the speed, but not the seed of the first finding. These findings were not shrunk.
 """
 
 
@@ -68,9 +71,10 @@ def line(row):
     if "faults" in small:
         operations = "a load" if small["generated_load"] else small["operations"]
         size = [small["faults"], operations, f"{small['seconds']:.0f}"]
+    wall = f"{median(row, 'wall_seconds'):.1f}" if "wall_seconds" in row else ""
     cells = [row["name"], protocol_of(row), row["kind"], f"{kills} of {len(found)}", rules_of(row),
              number(statistics.median(found), limit), number(found[-1], limit),
-             f"{median(row, 'simulated_seconds'):.0f}", f"{median(row, 'wall_seconds'):.1f}", *size]
+             f"{median(row, 'simulated_seconds'):.0f}", wall, *size]
     return "| " + " | ".join(map(str, cells)) + " |"
 
 
@@ -87,7 +91,8 @@ def summary(rows):
         yield (f"shrunk: {len(small)} scenarios, median {statistics.median(one['faults'] for one in small):g} faults and "
                f"{statistics.median(one['operations'] for one in small):g} operations in "
                f"{statistics.median(one['seconds'] for one in small):.0f} s")
-    yield f"wall time: {sum(row['wall_seconds'] for row in rows):.0f} s on {machine()}, builds included"
+    timed = [row["wall_seconds"] for row in rows if "wall_seconds" in row]
+    yield f"wall time of {len(timed)} mutants: {sum(timed):.0f} s on {machine()}, builds included"
 
 
 def pages(rows, unmutated):
