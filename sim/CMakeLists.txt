@@ -26,7 +26,8 @@ function(sim_part name)
   if(sim_COLD)
     compile_lightly(lockstep_${name})
   endif()
-  if("${name};${ARGN}" MATCHES "protocol_(raft|store)")  # Raft, and the protocols that use it
+  # For the parts that use Raft. Raft itself does without, because one unit does not repay this header in the demo.
+  if("${ARGN}" MATCHES "protocol_(raft|store)")
     target_precompile_headers(lockstep_${name} REUSE_FROM sim_raft_headers)
   else()
     target_precompile_headers(lockstep_${name} REUSE_FROM sim_headers)
