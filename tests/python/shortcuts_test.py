@@ -109,8 +109,8 @@ class Reuse(Project):
             ("x = {1, 2}", "1 in x", "pass"),
             ("import functools\n@functools.cache\ndef f(): return []", "f()", "f().append(1)"),
             ("import abc\nclass A(abc.ABC): pass", "isinstance(1, A)", "pass"),
-            ("import logging, os, random, sys\nlog = logging.getLogger('p')", "random.Random(1).random()",
-             "log.info(1)"),
+            ("import logging, os, random, sys\nlog = logging.getLogger('p')\nx = Fuzzing(latency=ms(1))",
+             "random.Random(1).random()", "log.info(1)"),
         ]):
             self.assertEqual(counts, [1, 4], case)
 

@@ -118,7 +118,9 @@ class _Snapshot:
         self.others: list[Any] = []
         imported = {name for module in modules.values() for name in _imports_of(module.__file__ or "")}
         # Loading again would not reset a standard module that the load does not call.
-        is_idle = all(name in modules or {name, name.lstrip("_")} & _CALLABLE_MODULES for name in called)
+        own = {name.partition(".")[0] for name in modules}
+        is_idle = all({name, name.lstrip("_")} & _CALLABLE_MODULES or name.startswith("namedtuple_")
+                      for name in called - own)
         self.packages = {*STATELESS_MODULES, *(sys.stdlib_module_names if is_idle else ())}
         if not imported <= (self.packages | modules.keys()) & sys.modules.keys():
             raise _Opaque(imported)

@@ -44,7 +44,7 @@ class Session(Dispatcher):
         self.warned: set[str] = set()
         self.warnings: list[str] = []  # for the next answer
         self.long_timers: set[str] = set()
-        self.running: dict[int, Machine] = {}  # by node: the machines that the checks see
+        self.running: dict[int, Machine] = {}  # by node, in order: the machines that the checks see
         self.groups: list[Cluster[Machine]] = []  # of the latest check of liveness
         self.message_writers = {codec.kind: codec.payload for codec, _ in self.message_handlers.values()}
         self.notices: dict[type, list[Notice[Any]]] = {}
@@ -54,7 +54,7 @@ class Session(Dispatcher):
     @functools.cached_property
     def cluster(self) -> Cluster[Machine]:
         """Made when a check needs it, so that the start of many nodes takes linear time."""
-        return self.group(sorted(self.running))
+        return Cluster(self, list(self.running.values()))
 
     def close(self) -> None:
         """Breaks the cycles through the machines, so that the next run gets their memory while it is still cached."""
@@ -114,7 +114,10 @@ class Session(Dispatcher):
 
     def op_observe(self, command: Json) -> None:
         machine = self.machines[command["machine"]]
+        is_in_order = machine.id >= next(reversed(self.running), 0)
         self.running[machine.id] = machine
+        if not is_in_order:
+            self.running = dict(sorted(self.running.items()))
         vars(self).pop("cluster", None)
 
     def op_destroy(self, command: Json) -> Json | None:
