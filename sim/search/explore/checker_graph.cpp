@@ -76,6 +76,7 @@ bool CheckerGraph::is_decided_by_cluster(const Step& step) const {
 
 Id CheckerGraph::cluster_after(const Entry& before, const Step& step) {
   if (rules_.inputs == Inputs::step) return 0;
+  if (step.after == step.before && step.outputs.empty()) return before.cluster;
   std::ranges::copy(rows_[before.cluster], row_.begin());
   const std::uint32_t node = nodes_.input(step.input).node;
   row_[node] = step.after;
@@ -108,15 +109,27 @@ const Checked& CheckerGraph::compute(Id checker, const Step& step) {
   return conclude(show_to_copy({checker, &step}, id, cluster.holds));
 }
 
-void CheckerGraph::check_together(std::span<const StepToCheck> steps) {
+std::vector<const Checked*> CheckerGraph::check_together(std::span<const StepToCheck> steps) {
   std::vector<Shown> questions;
-  for (const StepToCheck& one : steps) {
-    if (one.step->failure) continue;
-    const Id cluster = cluster_after(entries_[one.checker], *one.step);
-    if (begin_question(one, cluster)) questions.push_back(show_to_copy(one, cluster, true));
+  // Two loops let the cache misses of the second overlap.
+  std::vector<Id> clusters;
+  clusters.reserve(steps.size());
+  for (const auto& [checker, step] : steps) {
+    clusters.push_back(step->failure ? 0 : cluster_after(entries_[checker], *step));
+    __builtin_prefetch(&clusters_[clusters.back()]);
+  }
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    if (steps[i].step->failure) continue;
+    if (begin_question(steps[i], clusters[i]))
+      questions.push_back(show_to_copy(steps[i], clusters[i], true));
     if (questions.size() == max_clusters_at_once) ask(questions);
   }
   if (!questions.empty()) ask(questions);
+  std::vector<const Checked*> results(steps.size());
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    if (is_decided_by_cluster(*steps[i].step)) results[i] = clusters_[clusters[i]].result;
+  }
+  return results;
 }
 
 // Returns false if the answer is known or on its way, or if the step must be checked alone.

@@ -34,9 +34,9 @@ class CheckerGraph {
                const std::vector<Id>& initial_nodes);
 
   const Checked& check_step(Id checker, const Step& step);
-  // Has another process judge the new clusters in a few round trips. check_step() gives the
-  // results. REQUIRES: can_check_together().
-  void check_together(std::span<const StepToCheck> steps);
+  // Has another process judge the new clusters in a few round trips. Returns the result of each
+  // step that its cluster decides, and null for the others. REQUIRES: can_check_together().
+  std::vector<const Checked*> check_together(std::span<const StepToCheck> steps);
   [[nodiscard]] bool can_check_together() const { return can_check_together_; }
   [[nodiscard]] std::vector<Violation> check_end(Id checker, const std::vector<Id>& nodes);
   // Whether an idle step would leave the checker as it is.

@@ -12,7 +12,7 @@ namespace lockstep::sim::explore {
 namespace {
 
 constexpr std::size_t states_per_thread = 256;
-constexpr std::size_t states_looked_ahead = 128;
+constexpr std::size_t states_looked_ahead = 512;
 
 using Result = Transitions::Result;
 
@@ -219,7 +219,7 @@ class Search {
       do {
         const Result result = self.transitions.advance(self.state, move, self.next);
         if (result != Result::cut) ++self.counts.transitions;
-        if (result == Result::moved) add_successor(self, ref);
+        if (result == Result::moved && has_changed(self)) add_successor(self, ref);
         if (result == Result::violated) add_hits(self.transitions.violations(), ref, move);
         if (result != Result::unchanged) self.transitions.undo(self.state, self.next);
         move.outcome = self.transitions.next_outcome();
@@ -249,6 +249,14 @@ class Search {
                                   std::optional<Move> move) {
     const std::lock_guard lock(results_lock_);
     for (const Violation& one : violations) hits_.try_emplace(one.rule, Hit{ref, move, one.text});
+  }
+
+  // A step may have effects and still lead back to its state, as when it cancels an absent timer.
+  static bool has_changed(const Worker& self) {
+    const auto [node, messages] = self.transitions.change();
+    const State &before = self.state, &after = self.next;
+    return after.nodes[node] != before.nodes[node] || messages || after.checker != before.checker ||
+           after.used != before.used;
   }
 
   static void add_successor(Worker& self, StateRef parent) {

@@ -73,10 +73,13 @@ class InternedRows {
  private:
   static constexpr Id none = UINT32_MAX;
 
-  Id& slot_of(std::span<const Id> row) {
+  static std::size_t hash_of(std::span<const Id> row) {
     std::uint64_t hash = 0;
     for (const Id id : row) hash = (hash + id + 1) * 0x9E3779B97F4A7C15u;
-    for (std::size_t i = hash >> 32;; ++i) {
+    return hash >> 32;
+  }
+  Id& slot_of(std::span<const Id> row) {
+    for (std::size_t i = hash_of(row);; ++i) {
       Id& slot = slots_[i & (slots_.size() - 1)];
       if (slot == none || std::equal(row.begin(), row.end(), (*this)[slot].begin())) return slot;
     }
@@ -104,6 +107,7 @@ class Cache {
     return value;
   }
   [[nodiscard]] const T* find(std::uint64_t key) const { return entries_[place_of(key)].value; }
+  void prefetch(std::uint64_t key) const { __builtin_prefetch(&entries_[home_of(key)]); }
   // REQUIRES: the cache does not have the key.
   [[gnu::noinline]] void put(std::uint64_t key, const T& value) {
     if (2 * count_ >= entries_.size()) make_room();
@@ -118,8 +122,11 @@ class Cache {
     const T* value = nullptr;
   };
 
+  [[nodiscard]] std::size_t home_of(std::uint64_t key) const {
+    return key * 0x9E3779B97F4A7C15u >> shift_;
+  }
   [[nodiscard]] std::size_t place_of(std::uint64_t key) const {
-    std::size_t i = key * 0x9E3779B97F4A7C15u >> shift_;
+    std::size_t i = home_of(key);
     while (entries_[i].key != key && entries_[i].value != nullptr)
       i = (i + 1) & (entries_.size() - 1);
     return i;

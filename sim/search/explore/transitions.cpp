@@ -18,6 +18,14 @@ void raise_flag(std::atomic<bool>& flag) {
 // While the search looks ahead, this stands for a step that has not been computed.
 const Step unknown_step{};
 
+// For a checker that sees only the cluster, all steps that leave the cluster as it is are alike.
+std::uint64_t check_key(const Model& model, Id checker, const Step& step) {
+  const bool is_alike = step.after == step.before && model.checkers &&
+                        model.checkers->rules().inputs == CheckedRules::Inputs::cluster &&
+                        step.outputs.empty() && !step.failure;
+  return pair_key(checker, is_alike ? UINT32_MAX : step.id);
+}
+
 }  // namespace
 
 const Step& Transitions::step_of(const State& state, Id input) {
@@ -38,7 +46,7 @@ const Step& Transitions::step_from(Id node, Id input) {
 }
 
 const Checked& Transitions::check_of(Id checker, const Step& step) {
-  return checks_.get(pair_key(checker, step.id), [&] { return &fetch_check(checker, step); });
+  return checks_.get(check_key(model_, checker, step), [&] { return &fetch_check(checker, step); });
 }
 
 [[gnu::noinline]] const Checked& Transitions::fetch_check(Id checker, const Step& step) {
@@ -60,19 +68,39 @@ void Transitions::look_ahead(const State& state) {
 }
 
 void Transitions::note_ahead(Id checker, const Step& step) {
-  if (&step == &unknown_step || !is_within_terms(step)) return;
-  if (plan_.immediate_syncs || checks_.find(pair_key(checker, step.id)) == nullptr)
-    ahead_.push_back({checker, &step});
+  if (&step != &unknown_step && is_within_terms(step)) ahead_.push_back({checker, &step});
+}
+
+// Leaves the results in the cache, and on their way into the processor's cache.
+void Transitions::check_round(std::span<const StepToCheck> round) {
+  const auto key_of = [&](const StepToCheck& one) {
+    return check_key(model_, one.checker, *one.step);
+  };
+  const auto look_up = [&](std::span<const StepToCheck> steps, const auto& use) {
+    constexpr std::size_t distance = 16;
+    for (std::size_t i = 0; i < steps.size(); ++i) {
+      if (i + distance < steps.size()) checks_.prefetch(key_of(steps[i + distance]));
+      use(i, checks_.find(key_of(steps[i])));
+    }
+  };
+  std::vector<StepToCheck> unknown;
+  look_up(round, [&](std::size_t i, const Checked* known) {
+    if (known == nullptr) unknown.push_back(round[i]);
+  });
+  std::unique_lock lock(model_.lock);
+  const std::vector<const Checked*> results = model_.checkers->check_together(unknown);
+  lock.unlock();
+  look_up(unknown, [&](std::size_t i, const Checked* known) {
+    if (known == nullptr && results[i] != nullptr) checks_.put(key_of(unknown[i]), *results[i]);
+  });
+  look_up(round, [](std::size_t, const Checked* known) { __builtin_prefetch(known); });
 }
 
 // Each further round follows the immediate syncs, as sync_at_once() will.
 void Transitions::check_ahead() {
   for (int syncs = 0; !ahead_.empty(); ++syncs) {
     const std::vector<StepToCheck> round = std::exchange(ahead_, {});
-    {
-      const std::lock_guard lock(model_.lock);
-      model_.checkers->check_together(round);
-    }
+    check_round(round);
     if (!plan_.immediate_syncs || syncs == max_immediate_syncs) return;
     looks_ahead_ = true;
     for (const auto& [checker, step] : round) {

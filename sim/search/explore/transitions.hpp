@@ -90,6 +90,7 @@ class Transitions {
   const Checked& fetch_check(Id checker, const Step& step);
   [[nodiscard]] bool is_within_terms(const Step& step) const;
   void note_ahead(Id checker, const Step& step);
+  void check_round(std::span<const StepToCheck> round);
   bool allows(Cuts::Bound bound, bool within);
   [[nodiscard]] bool is_next_on_link(const State& state, std::size_t index) const;
   [[nodiscard]] bool has_role_for(const State& state, Id message) const;

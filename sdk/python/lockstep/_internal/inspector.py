@@ -19,6 +19,13 @@ from .origins import is_own_file, is_own_module
 
 _T = TypeVar("_T")
 _EMPTY_CELL = types.CellType()
+_PLAIN = frozenset((type(None), int, bool, str, bytes))
+
+
+@functools.lru_cache(maxsize=1024)
+def _cached_properties(kind: Any) -> set[str]:
+    return {name for base in kind.__mro__ for name, member in vars(base).items()
+            if isinstance(member, functools.cached_property) and getattr(kind, name, None) is member}
 
 
 class Globals:
@@ -33,20 +40,23 @@ class Globals:
     @staticmethod
     def data_in(owner: Any) -> Json:
         """Leaves out modules, and what Python fills in on first use, such as __slotnames__ and cached properties."""
+        kind: Any = type(owner)
+        cached = _cached_properties(kind)
         return {name: value for name, value in getattr(owner, "__dict__", {}).items()
-                if not isinstance(value, types.ModuleType)
-                and not isinstance(getattr(type(owner), name, None), functools.cached_property)
-                and (isinstance(value, types.FunctionType) or not name[:1] == "_" == name[-1:])}
+                if (not name[:1] == "_" == name[-1:] or isinstance(value, types.FunctionType))
+                and name not in cached and not isinstance(value, types.ModuleType)}
 
     def content(self, value: Any) -> Any:
-        if value is None or type(value) in (int, bool, str, bytes):
+        kind = type(value)
+        if kind in _PLAIN:
             return value
-        if type(value) is float:
+        if kind is float:
             return value.hex()  # NaN differs from itself
         if id(value) in self.objects:
             return "seen"
         self.objects[id(value)] = value
-        return [type(value), *map(self.content, self.parts(value))]
+        parts = [*value, *value.values()] if kind is dict else self.parts(value)
+        return [kind, *[part if type(part) in _PLAIN else self.content(part) for part in parts]]
 
     def parts(self, value: Any) -> Iterable[Any]:
         if isinstance(value, types.FunctionType):
@@ -136,8 +146,12 @@ class Inspector:
 
     def is_due(self) -> bool:
         """A long search inspects only a sample of its commands. The last one, `fork`, is always inspected."""
-        self.calls += 1
-        return self.calls < 100 or self.calls % 101 == 0
+        return bool(self.due_among(1))
+
+    def due_among(self, count: int) -> list[int]:
+        """Counts so many commands, and returns the positions of those to inspect."""
+        first, self.calls = self.calls + 1, self.calls + count
+        return [call - first for call in range(first, first + count) if call < 100 or call % 101 == 0]
 
     def compare_globals(self) -> None:
         now, initial = Globals(self.modules).values, self.initial.values

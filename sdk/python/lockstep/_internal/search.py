@@ -121,31 +121,38 @@ class SearchSession(Session):
 
     def op_judge_all(self, command: Json) -> Json:
         """As `judge` for each cluster, in which some node must be running. Reports only what is new."""
-        view, size, inspector = copy.copy(self), len(self.nodes), self.inspector
-        invariants = list(self.protocol.checks["invariant"].items())
+        view, rows, size = copy.copy(self), command["clusters"], len(self.nodes)
+        invariants, conditions = list(self.protocol.checks["invariant"].items()), list(self.uncovered.items())
+        machine_of = self.machines.__getitem__
+        answers: dict[int, Json] = {}
 
-        def judge(numbers: list[Any]) -> Json | None:
-            view.notices = self.notices_with(numbers[size:])
-            cluster = Cluster(view, self.chosen(numbers[:size]))
-            violations, covered = [], []
-            for name, check in invariants:
-                if violation := violation_of(name, check, cluster):
-                    violations.append(violation)
-            for name, condition in self.uncovered.items():
-                if (result := condition(cluster)) and is_met(name, result) and name not in command["known"]:
-                    covered.append(name)
-            return {"violations": violations, "covered": covered} if violations or covered else None
+        def report(index: int, key: str, item: object) -> None:
+            answers.setdefault(index, {"cluster": index}).setdefault(key, []).append(item)
 
-        answers = []
-        for index, numbers in enumerate(command["clusters"]):
-            if inspector and inspector.is_due():
-                answer = inspector.watch(judge, numbers)
+        def judge(first: int, end: int) -> None:
+            for index in range(first, end):
+                row = rows[index]
+                if len(row) == size and all(row) and not view.notices:
+                    cluster = Cluster(view, [*map(machine_of, row)])
+                else:
+                    view.notices = self.notices_with(row[size:])
+                    cluster = Cluster(view, self.chosen(row[:size]))
+                for name, check in invariants:
+                    if violation := violation_of(name, check, cluster):
+                        report(index, "violations", violation)
+                for name, condition in conditions:
+                    if (result := condition(cluster)) and is_met(name, result) and name not in command["known"]:
+                        report(index, "covered", name)
+
+        done = 0
+        if inspector := self.inspector:
+            for due in inspector.due_among(len(rows)):
+                judge(done, due)
+                inspector.watch(judge, due, due + 1)
                 inspector.compare_globals()
-            else:
-                answer = judge(numbers)
-            if answer:
-                answers.append(answer | {"cluster": index})
-        return {"judged": len(command["clusters"]), "answers": answers}
+                done = due + 1
+        judge(done, len(rows))
+        return {"judged": len(rows), "answers": list(answers.values())}
 
     def answer_inspected(self, inspector: Inspector, method: Convert, command: Json) -> Any:
         """Only a search, which begins with `fork`, is refused. A saved schedule still runs."""
