@@ -26,7 +26,7 @@ PATCHES = ROOT / "property_tests" / "mutants"
 FORMATS = ROOT / "sim" / "protocols"
 SCRATCH = ROOT / "build" / "mutants"
 # What the program is built from.
-SOURCES = ("CMakeLists.txt", "tools/cmake", "tools/packaging/install.cmake", "tools/new", "core", "support", "sim")
+SOURCES = ("CMakeLists.txt", "tools/cmake", "tools/packaging", "tools/new", "core", "support", "sim", "sdk/python")
 FIELDS = ("Title", "Kind", "Rule", "Source")
 OPTIONAL = {"Protocol": "raft"}  # which `lockstep fuzz` attacks it, and whose rules are checked
 KINDS = ("safety", "liveness")
