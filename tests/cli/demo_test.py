@@ -80,7 +80,7 @@ def check_set_up(checks, full, folder):
             ("-fuzz", "shrink bully.json", 70, ["lockstep-fuzz-bully"]),
             ("-engine", "validate ring.json", 0, []),
             ("-engine", "run ring.json --on processes", 70, ["lockstep-serve"]),
-            ("-engine", "stats sweeps", 0, []),
+            ("-engine", "stats sweeps/raft-sweep", 0, []),
             ("-engine", f"replay {results}", 70, ["lockstep-engine-raft"]),
             ("-engine", "sweep sweeps", 70, ["lockstep-engine-raft"]),
             ("-engine", "replay journal", 65, ["lockstep"]),
