@@ -3,7 +3,6 @@
 import collections
 import dataclasses
 import enum
-import types
 import typing
 from typing import Any, Literal, Optional
 
@@ -90,7 +89,7 @@ class Generator:
                            if field.init})
         if origin not in (list, tuple, set, frozenset, dict):
             option = self.random.choice(parts)
-            return None if option is types.NoneType else self.value(option, oddness)
+            return None if option is None.__class__ else self.value(option, oddness)
         if origin is tuple and parts[-1] is not ... and hint is not tuple:
             return tuple(self.value(part, oddness) for part in parts)
         size = self.random.randrange(4)
