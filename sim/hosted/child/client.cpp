@@ -131,6 +131,7 @@ JsonTree Client::ask_child(std::string command, const CallHandler& handle, const
     offer_mailbox();
   const Duration timeout = std::exchange(ready_, false) ? timeout_ : timeout_ + startup_allowance;
   JsonTree answer = exchange_lines(std::move(command), timeout, read);
+  // NOLINTNEXTLINE(bugprone-use-after-move): each turn declares a new result
   for (int calls = 0; auto result = answer_to_call(answer, calls, handle); ++calls)
     answer = exchange_lines(*std::move(result), timeout, read);
   ready_ = true;

@@ -7,7 +7,11 @@
 #pragma once
 
 #define Py_LIMITED_API 0x030A0000
+#if __has_include(<Python.h>)
 #include <Python.h>
+#else  // clang-tidy runs without the build's include path
+#include <python3.11/Python.h>
+#endif
 
 #include <cstdint>
 #include <optional>
