@@ -18,12 +18,12 @@ PACKAGES = {
     "libgcc_s": "libgcc", "libsqlite3": "libsqlite", "libssl": "openssl", "libstdc++": "libstdcxx", "libz": "libzlib",
     "libzstd": "zstd"}
 HEADER_ONLY = ("nlohmann_json", "xtensor", "xtl")
-# manylinux promises older versions of these. Under its usual name, a newer copy would be taken for the system's.
+# Python's extensions expect these from the system, and a campaign may load such extensions into the simulator.
 RENAMED = ("libexpat", "libgcc_s", "libstdc++", "libz")
 
 NOTICE = f"""\
-Lockstep is under the MIT licence. Its programs load or contain the following libraries, unchanged. The folder of each
-library has its licence.
+Lockstep is under the MIT licence. Its programs load or contain the following libraries. The folder of each library has
+its licence.
 
 {{table}}
 
@@ -75,6 +75,7 @@ def link_to_copies(tools: Toolchain, file: Path, folder: Path) -> None:
     for version in re.findall(r"\bGLIBC_(\d+)\.(\d+)", headers):
         if tuple(map(int, version)) > GLIBC:
             raise Failure(f"{file} needs glibc {'.'.join(version)}; pin an older build of it in toolchain.txt")
+    renamings = []
     for library in re.findall(r"NEEDED +(\S+)", headers):
         if library in OF_GLIBC:
             continue
@@ -85,10 +86,11 @@ def link_to_copies(tools: Toolchain, file: Path, folder: Path) -> None:
             copy_library(tools, library, copy)
             link_to_copies(tools, copy, folder)
         if copy.name != library:
-            tools.run("patchelf", "--replace-needed", library, copy.name, file)
+            renamings += ["--replace-needed", library, copy.name]
     # Unlike a RUNPATH, an RPATH comes before LD_LIBRARY_PATH, which the modules of a cluster often set.
     path = f"$ORIGIN:$ORIGIN/{os.path.relpath(folder, file.parent)}"
-    tools.run("patchelf", "--force-rpath", "--set-rpath", path, file)
+    # Each call appends another copy of the symbol names, which take megabytes in the simulator.
+    tools.run("patchelf", *renamings, "--force-rpath", "--set-rpath", path, file)
 
 
 def bundle_libraries(tools: Toolchain, prefix: Path) -> None:
