@@ -8,6 +8,7 @@
 #include "sim/report/columns.hpp"
 #include "sim/report/data_diagnosis.hpp"
 #include "sim/report/data_parts.hpp"
+#include "sim/report/data_programs.hpp"
 #include "sim/report/diagnosis/trace_text.hpp"
 #include "sim/report/rows.hpp"
 #include "sim/report/select.hpp"
@@ -37,7 +38,8 @@ class Writer {
         lines_(*input.lines),
         leadership_(read_leadership(lines_)),
         index_(lines_, input.steps_total),
-        explained_(explain_report(index_, input)) {
+        explained_(explain_report(index_, input)),
+        programs_(input, explained_) {
     select();
     rows_ = {input.nodes, input.clients};
     // Some clients take no steps and appear only in the history.
@@ -71,6 +73,7 @@ class Writer {
     write_requests(page, strings_, index_, selected_);
     write_leadership(page, strings_, rows_, leadership_);
     write_clients(page, strings_, rows_, input_);
+    programs_.write(page, strings_, rows_);
     strings_.append_to(page.raw("strings"));
     page.close();
     return fmt::to_string(out_);
@@ -83,6 +86,7 @@ class Writer {
     for (const auto& one : explained_) {
       for (const auto& mark : one.marks) limits.focus.push_back(mark.step->traced.at);
     }
+    programs_.restrict(limits);
     selected_ = input_.latest_steps == 0 ? select_steps(lines_, leadership_, limits)
                                          : select_latest_steps(lines_, input_.latest_steps);
     for (const auto& one : explained_) {
@@ -289,6 +293,7 @@ class Writer {
   Leadership leadership_;
   diagnosis::TraceIndex index_;
   std::vector<diagnosis::ExplainedViolation> explained_;
+  ProgramTimeline programs_;
   std::vector<bool> selected_;
   Rows rows_;
   StringTable strings_;

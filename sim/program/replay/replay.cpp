@@ -14,11 +14,13 @@
 #include "sim/program/replay/first_difference.hpp"
 #include "sim/program/replay/replay_journals.hpp"
 #include "sim/program/replay/state_at.hpp"
+#include "sim/program/results/recording.hpp"
 #include "sim/program/results/tables/kept_scenario.hpp"
 #include "sim/program/results/utilisation_files.hpp"
 #include "sim/program/run/debugging.hpp"
 #include "sim/program/sweep/replay_runs.hpp"
 #include "sim/program/words.hpp"
+#include "sim/report/diagnosis/program_moments.hpp"
 #include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
@@ -147,7 +149,11 @@ int replay(const ReplayFlags& flags) {
                             : fs::is_directory(place) ? recorded_in(place)
                                                       : recorded_elsewhere(place, flags.fabric);
   RunOptions options;
-  if (standstill) options.listener = [&](TraceLine&& line) { (*standstill)(line); };
+  Recording recording(0);  // only the faults and the events of whole programs
+  if (standstill)
+    options.listener = [&](TraceLine&& line) { (*standstill)(line); };
+  else if (recorded.scenario.protocol == "programs" && !flags.json)
+    options.listener = [&](TraceLine&& line) { recording(std::move(line)); };
   const auto debugger = debugger_for(recorded.scenario, journal.break_at);
   if (debugger) count_steps(*debugger, options);
   const Outcome outcome = execute(recorded.scenario, recorded.fabric, options);
@@ -169,6 +175,9 @@ int replay(const ReplayFlags& flags) {
   }
   if (standstill) fmt::print("{}", standstill->text());
   if (standstill && !standstill->reached()) fmt::print("the run ends there\n");
+  if (!outcome.violations.empty())
+    fmt::print("{}", diagnosis::moments_text(outcome.violations.front(), recording.lines(),
+                                             outcome.history));
   for (const std::string& reason : outcome.reasons) fmt::print("{}\n", reason);
   tell_other_figures(others);
   fmt::print("digest: {}  recorded: {}  {}  verdict: {}  steps: {}\n", digest, recorded.digest,

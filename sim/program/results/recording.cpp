@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/world/trace/program_events.hpp"
+
 namespace lockstep::sim {
 
 bool Recording::changes_role(const TracedStep& step) {
@@ -18,7 +20,7 @@ void Recording::operator()(TraceLine&& line) {
   if (const auto* step = std::get_if<TracedStep>(&line)) {
     ++steps_;
     const bool change = changes_role(*step);
-    if (steps_ > most_ && !change) return;
+    if (steps_ > most_ && !change && !holds_program_events(step->news)) return;
   } else if (steps_ > most_ && std::holds_alternative<TracedDrop>(line)) {
     return;
   }

@@ -8,9 +8,11 @@
 #include <cerrno>
 #include <cmath>
 #include <fstream>
+#include <map>
 #include <sstream>
 #include <system_error>
 
+#include "core/text/to_text.hpp"
 #include "sim/program/common/utc_text.hpp"
 #include "sim/program/common/version.hpp"
 #include "sim/program/results/crate.hpp"
@@ -24,6 +26,7 @@
 #include "sim/world/faults/targets.hpp"
 #include "sim/world/trace/json_text.hpp"
 #include "sim/world/trace/ndjson.hpp"
+#include "sim/world/trace/program_events.hpp"
 
 namespace lockstep::sim {
 namespace fs = std::filesystem;
@@ -46,6 +49,18 @@ bool takes_a_file(const fs::path& folder) {
   if (file < 0) return false;
   const bool written = write(file, "x", 1) == 1;
   return close(file) == 0 && written;
+}
+
+// What each whole program printed, with the virtual time before each line.
+void write_program_logs(const RunFolder& folder, const std::vector<TraceLine>& lines) {
+  std::map<NodeId, std::string> logs;
+  for (const ProgramEvent& event : read_program_events(lines)) {
+    if (event.kind == ProgramEvent::Kind::log)
+      logs[event.node] += fmt::format("{:.6f} {}\n", event.at.since_start().seconds(), event.text);
+  }
+  if (!logs.empty()) require_writable(folder.partial() / "node-logs");
+  for (const auto& [node, log] : logs)
+    folder.write("node-logs/" + display_name(node) + ".log", log);
 }
 
 }  // namespace
@@ -202,6 +217,7 @@ void write_run(const RunFolder& folder, const RunRecord& record) {
   if (const std::string table = utilisation_csv(*record.outcome); !table.empty())
     folder.write("utilisation.csv", table);
   folder.write("trace.shiviz", to_shiviz(lines, record.shiviz));
+  write_program_logs(folder, lines);
   ReportInput input;
   input.manifest = nlohmann::json(manifest);
   input.summary = nlohmann::json(summary);

@@ -23,6 +23,7 @@
 #include "sim/program/run/twice.hpp"
 #include "sim/real/in_lockstepd.hpp"
 #include "sim/report/diagnosis/chain_text.hpp"
+#include "sim/report/diagnosis/program_moments.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/declared_checks.hpp"
@@ -185,7 +186,9 @@ std::string causal_chain(const Scenario& scenario, const Recording& recording,
   const diagnosis::TraceIndex trace(recording.lines(), recording.steps_total());
   const auto explained =
       diagnosis::explain_violations(trace, outcome.violations, scenario.expect.violates);
-  return diagnosis::chain_text(trace, explained.front());
+  const std::string moments =
+      diagnosis::moments_text(explained.front().violation, recording.lines(), outcome.history);
+  return moments.empty() ? diagnosis::chain_text(trace, explained.front()) : moments;
 }
 
 void print_timeline(const Scenario& scenario, const Recording& recording, const Outcome& outcome) {
@@ -242,8 +245,8 @@ int run(const RunFlags& flags) {
   }
   FirstRun first;
   std::optional<SecondRun> second;
-  if (flags.twice) options.digest_listener = first.listener();
-  if (flags.step_digests) options.digest_listener = second.emplace(*flags.step_digests).listener();
+  if (flags.twice) first.observe(options);
+  if (flags.step_digests) second.emplace(*flags.step_digests).observe(options);
   if (debugger) count_steps(*debugger, options);
   const auto start = std::chrono::steady_clock::now();
   Outcome outcome;

@@ -169,6 +169,7 @@ function loadRun(data) {
   loadFaults();
   loadRoles();
   loadExplanations();
+  loadPrograms();
   // What "next event" visits.
   landmarks = [
     ...explanations.map((e) => ({at: e.at, order: e.order, text: `invariant violated: ${e.rule}: ${e.text}`})),

@@ -34,7 +34,7 @@ const axis = {
 
   // Chooses the spacing for showing the period between two moments.
   adapt(from, to) {
-    const spacing = byId('spacing').value;
+    const spacing = programs ? 'time' : byId('spacing').value;
     const even = spacing === 'auto' ? wouldOverlap(from, to) : spacing === 'even';
     if (even === this.even) return;
     this.even = even;

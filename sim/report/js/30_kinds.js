@@ -22,7 +22,7 @@ function loadKinds() {
     const i = styleOfKind.get(text(place)) ?? styleOfKind.size;
     styleOfKind.set(text(place), i);
     return {
-      place, name: text(place), count: counts.get(place), shown: !hidden.has(text(place)),
+      place, name: text(place), count: counts.get(place), shown: !programs && !hidden.has(text(place)),
       get colour() { return palette[scheme()][i % 7]; },
       dash: dashes[(i + Math.floor(i / 7)) % 5],
     };
@@ -67,6 +67,7 @@ function buildKinds(changed) {
     box.append(label);
     return show;
   });
+  if (programs) box.prepend('Packets:');
   const refresh = () => labels.forEach((show) => show());
   for (const [name, shown] of [['all', true], ['none', false]])
     box.append(element('button', {title: `Show ${name} of the message types`, onclick: () => { for (const kind of kinds) kind.shown = shown; refresh(); changed(); }}, name));

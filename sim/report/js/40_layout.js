@@ -12,7 +12,7 @@ const layout = {
   height: 0,     // of one node's row
   width: 0, visible: 0, scroll: 0,
   get top() { return this.axis + this.flags; },
-  rowHeight(row) { return isClientRow(row) ? this.clientHeight : this.height; },
+  rowHeight(row) { return programs ? programRowHeight(row) : isClientRow(row) ? this.clientHeight : this.height; },
   y(row) { return this.tops[this.place[row]] + this.rowHeight(row) / 2 + this.top - this.scroll; },
   // Between pixels and positions on the axis.
   x(at) { return this.gutter + ((at - view.from) / view.span) * (this.width - this.gutter); },

@@ -221,6 +221,7 @@ function drawNames(context) {
     context.font = '10px system-ui, sans-serif';
     context.fillText(faultyRows.get(row), layout.gutter - 6, layout.y(row) + 11);
   }
+  if (programs) drawLaneNames(context);
   context.font = '12px system-ui, -apple-system, "Segoe UI", Roboto, "Noto Sans", sans-serif';
 }
 

@@ -50,15 +50,16 @@ function paintDiagram(context) {
   context.rect(layout.gutter, layout.axis, layout.width - layout.gutter, layout.visible);
   context.clip();
   drawCuts(context);
-  drawGaps(context);
+  if (showsPackets()) drawGaps(context);
   if (shown.messages > mostArrows) drawDensity(context);
   drawRows(context);
+  if (programs) drawPrograms(context);
   if (shown.messages <= mostArrows) drawArrows(context);
-  drawSteps(context);
+  if (showsPackets()) drawSteps(context);
   drawBandLabels(context);
   if (!(context instanceof SvgContext)) drawChosen(context);
   drawFlags(context);
-  drawLabels(context);
+  if (!programs) drawLabels(context);
   drawMarks(context);
   context.restore();
   drawNames(context);
@@ -67,10 +68,12 @@ function paintDiagram(context) {
 
 // What is under the pointer: the nearest step of the row within 7 pixels, else the nearest arrow within 5.
 function under(x, y) {
+  const item = programs && itemUnder(x, y);
+  if (item) return {item};
   let best = {distance: 7.5};
   for (const row of visibleRows()) {
     if (Math.abs(layout.y(row) - y) > 9) continue;
-    const own = filter.steps ? stepsOfRow[row].filter(showsStep) : stepsOfRow[row];
+    const own = !showsPackets() ? [] : filter.steps ? stepsOfRow[row].filter(showsStep) : stepsOfRow[row];
     const near = lowerBoundOf(own, layout.at(x));
     for (const i of [near - 1, near]) {
       if (i < 0 || i >= own.length) continue;
@@ -121,6 +124,7 @@ function fate(m) {
 }
 
 function describe(hit) {
+  if (hit.item) return `${rowName(hit.item.row)} at ${exactly(hit.item.at)}\n${itemWords(hit.item).slice(0, 500)}`;
   if (hit.step !== undefined)
     return `${stepOwner(hit.step, steps.who[hit.step])} at ${exactly(steps.at[hit.step])}\n${text(steps.text[hit.step])}`;
   if (hit.message !== undefined) {
@@ -182,7 +186,7 @@ function watchPointer() {
   });
   const release = (event) => {
     canvas.classList.remove('dragging');
-    if (pointers.delete(event.pointerId) && moved <= 3 && event.type === 'pointerup') click(under(...place(event)));
+    if (pointers.delete(event.pointerId) && moved <= 3 && event.type === 'pointerup') click(under(...place(event)), layout.at(place(event)[0]));
   };
   canvas.addEventListener('pointerup', release);
   canvas.addEventListener('pointercancel', release);
@@ -199,7 +203,8 @@ function watchPointer() {
   }, {passive: false});
 }
 
-function click(hit) {
+function click(hit, position) {
+  if (programs) showEventsAt(hit.item?.at ?? position);
   if (hit.step !== undefined) choose(hit.step);
   else if (hit.message !== undefined) {
     const m = hit.message;

@@ -86,8 +86,8 @@ function drawMarks(context) {
   context.textAlign = 'center';
   context.strokeStyle = theme.bad;
   context.lineWidth = 2;
-  for (const {step, letter, inferred} of marksInView()) {
-    const [x, y] = [layout.x(steps.position[step]), layout.y(steps.who[step])];
+  const placed = marksInView().map((mark) => ({...mark, x: layout.x(steps.position[mark.step]), y: layout.y(steps.who[mark.step])}));
+  for (const {x, y, letter, inferred} of [...placed, ...placedMoments()]) {
     context.fillStyle = inferred ? theme.bg : theme.bad;
     context.beginPath();
     context.arc(x, y, 8.5, 0, 2 * Math.PI);

@@ -75,7 +75,7 @@ function drawCaption(context) {
     context.fillText(kind.name, x + 33, y);
     x += width;
   }
-  const lines = marksInView().map((mark) => `${mark.letter}${mark.inferred ? ' (inferred)' : ''}: ${mark.text}`);
+  const lines = [...marksInView(), ...momentsShown()].map((mark) => `${mark.letter}${mark.inferred ? ' (inferred)' : ''}: ${mark.text}`);
   for (const line of [...lines, (axis.even ? 'Time is not to scale. ' : '') + filterNote()].filter(Boolean))
     context.fillText(clipped(context, line, layout.width - layout.gutter), layout.gutter, (y += 17));
   return y + 12;

@@ -16,18 +16,30 @@ function violationView(explanation) {
     if (step >= 0) choose(step, true);
     byId('diagram').scrollIntoView({block: 'nearest'});
   }}, words);
+  const momentLink = (moment) => element('button', {className: 'jump', onclick: () => {
+    explained = explanation;
+    view.frame({at: moment.at - 25e6}, {at: moment.at + 25e6});
+    showEventsAt(moment.at);
+    byId('diagram').scrollIntoView({block: 'nearest'});
+  }}, clock(moment.at, 1e3));
+  const moments = explanation.moments ?? [];
   const lead = rule === run.summary?.expected_violation ? 'Expected violation reproduced: ' : 'Invariant violated: ';
   const caveat = marks.some((mark) => mark.inferred) ? ' Inferred steps were chosen by matching the check’s message with the trace, and may be unrelated.' : '';
   return element('div', {className: 'violation'},
     element('strong', {}, lead + rule), ' ', link(`at ${exactly(at)}`), `. ${explanation.text}`,
     ...marks.map((mark) => element('p', {}, ...markView(mark, link(`${stepOwner(mark.step)}, step ${count(steps.number[mark.step])}`, mark.step), ': '))),
-    element('p', {className: 'note'}, note + caveat));
+    ...moments.map((moment) => element('p', {}, letterView(moment), ' ', momentLink(moment), ' ', moment.text)),
+    element('p', {className: 'note'}, moments.length ? 'The check names the events with filled letters. The others were chosen from the trace, and may be unrelated.' : note + caveat));
 }
 
 // Hides only as many steps as needed to bring the marked ones into one view. If no step is blamed, what happened after
 // the marks matters too, so nothing is hidden.
 function showViolation(explanation) {
   explained = explanation;
+  if (programs) {
+    frameMoments(explanation);
+    return;
+  }
   const {marks, order, step} = explanation;
   let mode = 'all';
   if (step >= 0 && lowerBound(steps.number, order) > mostColumns)

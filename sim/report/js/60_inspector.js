@@ -35,6 +35,7 @@ function triggerView(s) {
 
 function showChosen() {
   const s = chosen.step;
+  inspector.hidden = !!programs && s < 0;
   if (s < 0) {
     inspector.replaceChildren(element('h3', {}, 'No step selected'),
       element('p', {className: 'note'}, 'Select a tick or an arrow to see that step, its cause and its effects.'),

@@ -12,7 +12,7 @@ function showWindow() {
   if (said) status.push(said + '.');
   if (shown.messages > mostArrows)
     status.push(`${count(shown.messages)} messages in view are too many for arrows: grey bars show how many arrive (the tallest ${count(shown.tallest)} in 3 pixels). Zoom in, or hide message types, to get below ${count(mostArrows)}.`);
-  else
+  else if (showsPackets())
     status.push(`In view: ${count(shown.messages)} messages, ${count(shown.steps)} steps, ${inWords(Math.min(to - from, duration))}.`);
   if (axis.even) status.push('Steps are evenly spaced, so time is not to scale.');
   status.push(filterNote());
@@ -30,6 +30,7 @@ function buildExtent() {
     words += '; elsewhere (striped) only roles, faults and operations.';
   }
   if (operations.count < operations.total) words += ` Of ${count(operations.total)} client operations ${count(operations.count)} are drawn one by one.`;
+  if (programs) words = 'Above each line: the connections that it opened. Below: syncs and log lines.' + (steps.count < total ? ' Packets are included only near the violation or the faults.' : '');
   byId('extent').textContent = words;
 }
 
@@ -45,6 +46,7 @@ function buildHelp() {
       item('✕ on an arrow: a lost message. Between the lines, the message was lost in transit (drawn close to its sender). On a line, it arrived, but the receiver was down or the link had been cut.'),
       item('Orange name: a traitor, or twins, whose two copies share the line. ◆ on an arrow: a message that a traitor altered, added or omitted.'),
       item('Coloured backgrounds: during a partition, rows of the same colour can still reach each other. Hatched rows: down or paused.'),
+      item('For whole programs, a blue bar is a TCP connection and a grey one an attempt; ✕ marks a failure. A green bar is a sync. An orange bar runs from a write to the power failure that lost it.'),
       item('Bars on a client’s line: operations, green ok, ✕ failed, ? unknown.')),
     element('p', {}, 'Wheel or pinch zooms, dragging moves, shift and wheel scroll rows. Keys, with the diagram focused:'),
     element('p', {}, ...[['← →', 'move'], ['+ −', 'zoom'], ['0', 'whole run'], ['N P', 'next, previous event'], [', .', 'previous, next step'], ['Esc', 'clear selection']]
@@ -124,6 +126,8 @@ function showRun(data) {
   if (!run) startDiagram();
   loadRun(data);
   loadKinds();
+  byId('diagram-title').textContent = programs ? 'Timeline' : 'Space-time diagram';
+  for (const id of ['spacing', 'filter']) byId(id).parentElement.hidden = !!programs;
   rowShown = Uint8Array.from({length: rowCount}, (_, row) => rowShown[row] ?? 1);
   chosen.step = -1;
   explained = explanations[0];

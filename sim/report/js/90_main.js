@@ -100,8 +100,10 @@ function keepAddress() {
 function startReport(data) {
   showRun(data);
   buildHead();
-  buildRequests();
-  buildNotices();
+  if (!programs) {
+    buildRequests();
+    buildNotices();
+  }
   buildCharts();
   buildUtilisation();
   buildElections();
@@ -111,8 +113,10 @@ function startReport(data) {
   buildChecks();
   buildAbout();
   afterDrawing.push(drawCharts);
+  if (programs) buildEvents();
   if (!showAddressed()) showFirst();
-  buildSteps();
+  byId('step-list').hidden = !!programs;
+  if (!programs) buildSteps();
   drawAll();
   view.listeners.push(keepAddress);
   chosen.listeners.push(keepAddress);

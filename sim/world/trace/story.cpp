@@ -9,6 +9,7 @@
 #include "sim/scenario/fault_spec.hpp"
 #include "sim/world/trace/client_story.hpp"
 #include "sim/world/trace/leadership.hpp"
+#include "sim/world/trace/program_events.hpp"
 
 namespace lockstep::sim {
 
@@ -62,6 +63,7 @@ class Teller {
         faults_.push_back(fault);
     }
     for (const TraceLine& line : lines) std::visit([&](const auto& item) { tell(item); }, line);
+    for (const ProgramEvent& event : read_program_events(lines)) tell(event);
     for (std::size_t i = 0; i < reigns_.size(); ++i) tell_reign(i);
     std::stable_sort(happenings_.begin(), happenings_.end(),
                      [](const Happening& a, const Happening& b) { return a.at < b.at; });
@@ -71,11 +73,19 @@ class Teller {
  private:
   // What a protocol has words for, and what a real peer of the files was seen to do.
   void tell(const TracedStep& step) {
-    if (!step.news.empty()) happenings_.push_back({step.at, Weight::news, step.news});
+    if (!step.news.empty() && !holds_program_events(step.news))
+      happenings_.push_back({step.at, Weight::news, step.news});
     if (step.event != "noticed" || step.role != "peer") return;
     const bool joins = step.name == "neighbour_joined";
     happenings_.push_back({step.at, joins ? Weight::detail : Weight::news,
                            display_name(step.node) + " " + step.text});
+  }
+  void tell(const ProgramEvent& event) {
+    const std::string who = display_name(event.node);
+    if (event.kind == ProgramEvent::Kind::lost)
+      happenings_.push_back({event.at, Weight::detail, who + " loses " + event.text});
+    if (event.kind == ProgramEvent::Kind::exited)
+      happenings_.push_back({event.at, Weight::news, who + " " + event.text});
   }
   void tell(const TracedDrop&) {}
   void tell(const TracedFault& fault) {
@@ -199,6 +209,7 @@ std::vector<std::string> tell_story(const std::vector<TraceLine>& lines,
   const std::vector<std::string> clients = tell_clients(lines, history, end_of(lines, history));
   const std::size_t room = std::max<std::size_t>(limit, 20) - clients.size();
   std::vector<std::string> story = within(Teller(lines).take(), room);
+  if (story.empty() && protocol == "programs") story.emplace_back("no fault occurred");
   if (story.empty())
     story.push_back(fmt::format(
         "no events to show for {}: no leader was elected and no fault occurred", protocol));

@@ -26,7 +26,7 @@ class TroubleReader {
       if (!cut_.empty()) begin(Trouble::Kind::cut, nobody, fault.at, line);
     }
     for (const NodeId node : fault.nodes) {
-      if (fault.kind == "crash" || fault.kind == "refused") {
+      if (fault.kind == "crash" || fault.kind == "kill" || fault.kind == "refused") {
         end(Trouble::Kind::paused, node, fault.at);
         begin(Trouble::Kind::down, node, fault.at, line);
       }
