@@ -1,0 +1,138 @@
+// The files of one node, and which of their changes are durable.
+//
+// The files are real, and always have all their changes. Each unsynced change to a file keeps the
+// bytes that it replaced. The durable names are a table, from which a power failure builds the real
+// folders anew. Every file also has a name in a second folder, the attic, so that it outlives an
+// unlink that is not durable.
+//
+// The rules are those of ext4 in ordered mode. Names and explicit changes of size become durable in
+// their order, and any sync commits the earlier ones. Data becomes durable with its file's sync.
+// Paths are absolute, as the programs see them, and free of symbolic links, "." and "..".
+#pragma once
+
+#include <sys/stat.h>
+
+#include <compare>
+#include <deque>
+#include <map>
+#include <set>
+
+#include "sim/hosted/programs/disk/contents.hpp"
+#include "sim/hosted/programs/disk/disk.hpp"
+
+namespace lockstep::sim::programs {
+
+class FileTree {
+ public:
+  using Id = std::size_t;       // 0 is no file
+  using Order = std::uint64_t;  // counts all changes
+  struct Entry {
+    Id folder = 0;
+    std::string name;
+    friend auto operator<=>(const Entry&, const Entry&) = default;
+  };
+  struct Change {
+    Order order = 0;
+    Instant at;
+    bool resizes = false;       // to `end`; otherwise it is a write
+    off_t offset = 0, end = 0;  // of a write
+    off_t old_size = 0;
+    std::vector<Extent> replaced;
+  };
+  struct File {
+    Id id = 0;
+    mode_t mode = 0;
+    Entry name;              // the latest one
+    Duration modified;       // since 1970
+    bool in_memory = false;  // a power failure removes it, and the disk's faults spare it
+    off_t reserved = 0;      // a full disk lets it grow to this size
+    int references = 0;      // from durable and pending names; at 0, only descriptors keep it
+    std::vector<Change> changes = {};
+    // If it is mapped for writing: its pages as last seen, by offset, without those of zeros.
+    std::optional<std::map<off_t, std::string>> pages = {};
+  };
+
+  // Creates the real folder, which the destructor removes.
+  FileTree(std::string folder, const DiskSettings& settings);
+  ~FileTree();
+  FileTree(const FileTree&) = delete;
+  FileTree& operator=(const FileTree&) = delete;
+
+  // The real folder that stands for "/".
+  [[nodiscard]] const std::string& root() const { return root_; }
+  // The time of the following changes.
+  void set_time(Instant now, Duration wall_clock) { now_ = now, wall_clock_ = wall_clock; }
+
+  // Null for a file of the host.
+  [[nodiscard]] File* find(const struct stat& status);
+  [[nodiscard]] File* find(const std::string& path);
+  [[nodiscard]] File* find(ino_t real_inode);
+  [[nodiscard]] std::vector<Id> all_files() const;
+  [[nodiscard]] std::string path_of(const File& file) const;
+  [[nodiscard]] std::string label_of(const File& file) const;  // relative to the node's folder
+  [[nodiscard]] FileContents open(const File& file) const;
+
+  // Each of these records what has just happened in the real folder.
+  void created(const std::string& path);
+  void linked(File& file, const std::string& path);
+  void removed(const std::string& path);
+  void renamed(const std::string& from, const std::string& to, bool exchanged);
+
+  // Each of these changes the real file. REQUIRES: a regular file with references.
+  void write(File& file, const FileContents& contents, off_t offset, std::string_view bytes);
+  void resize(File& file, off_t size);
+  // From now on, the file may change without any call. Its pages are compared when it matters.
+  void mapped(File& file);
+
+  // A sync covers the changes up to the result. Adds the size of the files' unsynced writes.
+  [[nodiscard]] Order begin_sync(const std::vector<Id>& files, std::uint64_t& bytes);
+  void end_sync(const std::vector<Id>& files, Order upto);
+
+  std::vector<LostChanges> power_failure(Random* torn);
+
+ private:
+  struct NameChange {
+    Order order = 0;
+    Instant at;
+    const char* what = "";  // such as "its creation"
+    Id file = 0;
+    bool replaces = false;
+    std::vector<std::pair<Entry, Id>> entries;
+  };
+  static constexpr Id root_id = 1;
+
+  [[nodiscard]] File& file_with(Id id) { return files_[id - 1]; }
+  [[nodiscard]] Entry entry_of(const std::string& path);
+  [[nodiscard]] std::string attic_path(const File& file) const;
+  void add_initial(const std::string& path, mode_t mode, std::string_view contents = {});
+  void record(NameChange change);
+  void apply(const NameChange& change);
+  void release(File& file);
+  void commit(Order upto);
+  void commit_folder(Id folder, Order upto);
+  static void forget_changes(File& file, Order upto);
+  void compare_pages(File& file, const FileContents& contents, off_t from, off_t to);
+  void compare_pages(File& file);
+  static void remember_pages(File& file, const FileContents& contents, off_t from, off_t to);
+
+  // power_failure.cpp
+  [[nodiscard]] Order choose_commit(Random* torn) const;
+  [[nodiscard]] LostChanges restore(const File& file, Order upto, Random* torn) const;
+  void rebuild();
+  void build(File& folder, const std::string& path);
+
+  std::string folder_, root_;
+  supervisor::Descriptor attic_;
+  bool strict_names_;
+  Instant now_;
+  Duration wall_clock_;
+  std::deque<File> files_;  // by id
+  dev_t device_ = 0;
+  std::map<ino_t, Id> by_inode_;
+  std::map<Entry, Id> names_, durable_names_;
+  std::vector<NameChange> pending_;
+  std::set<Id> emptied_;  // files that were truncated to nothing since the latest commit
+  Order order_ = 0, committed_ = 0;
+};
+
+}  // namespace lockstep::sim::programs
