@@ -1,0 +1,185 @@
+#include "sim/hosted/programs/sockets/relay.hpp"
+
+#include <sys/syscall.h>
+
+#include <cerrno>
+#include <system_error>
+
+#include "sim/hosted/programs/sockets/socket_relay.hpp"
+
+namespace lockstep::sim::programs {
+
+#ifdef __x86_64__
+std::unique_ptr<Relay> Relay::make(Hosts& hosts, NodeId self, std::uint64_t seed) {
+  return std::make_unique<SocketRelay>(hosts, self, seed);
+}
+
+SocketRelay::SocketRelay(Hosts& hosts, NodeId self, std::uint64_t seed)
+    : hosts_(hosts),
+      self_(self),
+      transport_(hosts, self, seed),
+      local_names_(readiness_.unique_name()) {}
+
+void SocketRelay::advance(Instant now) {
+  transport_.advance(now);
+  show_changes();
+}
+
+void SocketRelay::deliver(NodeId from, const Packet& packet) {
+  transport_.deliver(from, packet);
+  show_changes();
+}
+
+void SocketRelay::program_ended() {
+  notice_closes();
+  moved_.clear();
+  take_wake();
+}
+
+std::vector<long> SocketRelay::calls() const {
+  return {SYS_socket,     SYS_socketpair, SYS_bind,       SYS_listen,      SYS_connect,
+          SYS_accept,     SYS_accept4,    SYS_shutdown,   SYS_getsockname, SYS_getpeername,
+          SYS_setsockopt, SYS_getsockopt, SYS_ioctl,      SYS_read,        SYS_readv,
+          SYS_preadv2,    SYS_recvfrom,   SYS_recvmsg,    SYS_recvmmsg,    SYS_write,
+          SYS_writev,     SYS_pwritev2,   SYS_sendto,     SYS_sendmsg,     SYS_sendmmsg,
+          SYS_sendfile,   SYS_splice,     SYS_poll,       SYS_ppoll,       SYS_select,
+          SYS_pselect6,   SYS_epoll_wait, SYS_epoll_pwait};
+}
+
+bool SocketRelay::handle(Call& call) {
+  // Within one host, a close takes effect at once.
+  if (transport_.has_local_connections() && !call.is_retry()) notice_closes();
+  switch (call.number()) {
+    case SYS_poll:
+    case SYS_ppoll:
+    case SYS_select:
+    case SYS_pselect6:
+    case SYS_epoll_wait:
+    case SYS_epoll_pwait: return false;
+    case SYS_socket:
+    case SYS_socketpair: return create(call);
+    case SYS_ioctl: return control(call);
+    case SYS_sendfile:
+      if (find(call, call.int_argument(1)) == nullptr) break;
+      call.answer(-EINVAL);
+      return true;
+    case SYS_splice:
+      if (!find(call, call.int_argument(0)) && !find(call, call.int_argument(2))) return false;
+      call.report("calls splice on a socket, which fails with EINVAL");
+      call.answer(-EINVAL);
+      return true;
+  }
+  Entry* const entry = find(call, call.int_argument(0));
+  if (entry == nullptr) return local_names_.handle(call);
+  const int near = near_end(call, call.int_argument(0));
+  try {
+    if (!dispatch(call, *entry)) return false;
+  } catch (const supervisor::BadAddress&) {
+    call.answer(-EFAULT);
+  }
+  transport_.exchange_locally();
+  show(*entry, near);
+  show_changes();
+  return true;
+}
+
+bool SocketRelay::dispatch(Call& call, Entry& entry) {
+  switch (call.number()) {
+    case SYS_bind: call.answer(bind(call, entry)); break;
+    case SYS_listen: call.answer(listen(call, entry)); break;
+    case SYS_connect: connect(call, entry); break;
+    case SYS_accept:
+    case SYS_accept4: accept(call, entry); break;
+    case SYS_shutdown: call.answer(shutdown(call, entry)); break;
+    case SYS_getsockname:
+    case SYS_getpeername: call.answer(give_name(call, entry)); break;
+    case SYS_setsockopt: call.answer(set_option(call, entry)); break;
+    case SYS_getsockopt: call.answer(get_option(call, entry)); break;
+    case SYS_sendfile: send_file(call, entry); break;
+    case SYS_sendmmsg:
+    case SYS_recvmmsg: transfer_many(call, entry, call.number() == SYS_sendmmsg); break;
+    case SYS_write:
+    case SYS_writev:
+    case SYS_pwritev2:
+    case SYS_sendto:
+    case SYS_sendmsg: return transfer(call, entry, true);
+    default: return transfer(call, entry, false);
+  }
+  return true;
+}
+
+SocketRelay::Entry* SocketRelay::find(Call& call, int descriptor) {
+  if (entries_.empty()) return nullptr;
+  const supervisor::OpenFile* const file = call.file(descriptor);
+  if (file == nullptr || !S_ISSOCK(file->status.st_mode)) return nullptr;
+  const auto found = by_inode_.find(file->status.st_ino);
+  return found == by_inode_.end() ? nullptr : found->second;
+}
+
+int SocketRelay::near_end(Call& call, int descriptor) {
+  const supervisor::OpenFile* const file = call.file(descriptor);
+  if (file != nullptr && file->copy.get() >= 0) return file->copy.get();
+  supervisor::throw_errno("cannot copy a program's socket with pidfd_getfd");
+}
+
+// Makes the program's new local socket stand for the entry's socket in the transport.
+void SocketRelay::adopt(Call& call, int descriptor, Entry entry) {
+  const int near = near_end(call, descriptor);
+  const SocketId id = entry.id;
+  entry.inode = call.file(descriptor)->status.st_ino;
+  Entry& kept = entries_[id] = std::move(entry);
+  by_inode_[kept.inode] = &kept;
+  readiness_.add(id, near);
+  if (!kept.is_tcp() || transport_.status(id).state != State::fresh) readiness_.attach(id, near);
+  show(kept, near);
+}
+
+SocketStatus SocketRelay::status_to_show(const Entry& entry) const {
+  SocketStatus status = transport_.status(entry.id);
+  if (entry.family == AF_NETLINK) status.readable = !entry.netlink_replies.empty();
+  // A hang-up is final, but a program may try a blocking connect() again.
+  if (entry.is_connecting && entry.connect_blocks && status.state == State::ended)
+    status.read_shut = status.write_shut = false;
+  return status;
+}
+
+void SocketRelay::show(const Entry& entry, int near) {
+  if (readiness_.show(entry.id, status_to_show(entry), near)) wake();
+}
+
+void SocketRelay::show_changes() {
+  for (const SocketId id : transport_.take_changed()) show(entries_.at(id));
+}
+
+void SocketRelay::notice_closes() {
+  const std::vector<SocketId> closed = readiness_.take_closed();
+  if (closed.empty()) return;
+  for (const SocketId id : closed) {
+    by_inode_.erase(entries_.at(id).inode);
+    entries_.erase(id);
+    transport_.close(id);
+  }
+  transport_.exchange_locally();
+  show_changes();
+}
+
+bool SocketRelay::wait(Call& call, Duration timeout, int flags, std::size_t done) {
+  std::optional<Instant> deadline;
+  if (call.is_retry()) {
+    deadline = call.deadline();
+  } else if ((flags & MSG_DONTWAIT) != 0 || !call.file(call.int_argument(0))->blocks()) {
+    return false;
+  } else if (timeout > Duration()) {
+    deadline = call.now() + timeout;
+  }
+  if (deadline && *deadline <= call.now()) return false;
+  done > 0 ? call.block_after(static_cast<long>(done), deadline) : call.block(deadline);
+  return true;
+}
+#else
+std::unique_ptr<Relay> Relay::make(Hosts&, NodeId, std::uint64_t) {
+  throw std::system_error(ENOTSUP, std::generic_category(), "the processor is not x86-64");
+}
+#endif
+
+}  // namespace lockstep::sim::programs
