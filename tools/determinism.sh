@@ -64,7 +64,7 @@ digests() {
 compare_all() {
   local work=$1 i status=0 runs
   cd -- "$root" || exit 70
-  grep -l '"protocol"' scenarios/*/*.json |
+  grep -l '"protocol"' scenarios/*/*.json | grep -v '^scenarios/programs/' |
     while read -r file; do printf "$file %s\n" "${fabrics[@]}"; done >"$work/wanted"
   digests "${folders[0]}/lockstep" "$quick" <"$work/wanted" >"$work/all"
   grep ' slow$' "$work/all" | cut -d' ' -f1,2 | sed "s/^/left out, over $quick s: /"

@@ -21,23 +21,16 @@ import argparse
 import json
 import math
 import os
-import shlex
 import subprocess
 import sys
 from pathlib import Path
-from typing import Any, NoReturn
+from typing import Any
 
-ROOT = Path(__file__).resolve().parent.parent
+from steps import ROOT, Failed, Parser, findings_in, lockstep
+
 ADAPTERS = ROOT / "docs" / "examples" / "libraries"
-SIMULATOR = os.environ.get("LOCKSTEP_PROGRAM") or ROOT / "build" / "lockstep"
 NAMES = ("pysyncobj", "etcd", "libraft")
 RECOVERY_SECONDS = 3
-
-
-class Failed(Exception):
-    def __init__(self, message: str, code: int = 70) -> None:
-        super().__init__(message)
-        self.code = code
 
 
 def compile_adapter(source: Path, program: Path) -> None:
@@ -55,16 +48,6 @@ def build(name: str) -> Path:
     program = ROOT / "build" / "libraries" / f"{name}_adapter"
     compile_adapter(ADAPTERS / name, program)
     return program
-
-
-def lockstep(*words: str, codes: tuple[int, ...] = (0,)) -> str:
-    """Shows a command, runs it and returns its stdout."""
-    print("+ ./lockstep", shlex.join(words), flush=True)
-    done = subprocess.run([SIMULATOR, *words], stdout=subprocess.PIPE, text=True)
-    if done.returncode not in codes:
-        raise Failed(f"{done.stdout}lockstep {words[0]} ended with exit code {done.returncode}",
-                     64 if done.returncode in (64, 65) else 70)
-    return done.stdout
 
 
 def with_one_final_read(finding: Path) -> Path | None:
@@ -93,12 +76,6 @@ def scenario_run(file: Path) -> Any:
     return json.loads(lockstep("run", str(file), "--fabric", "loop", "--no-write", "--json", codes=(0, 1, 2)))
 
 
-def findings_in(folder: Path) -> set[tuple[int, int, Path]]:
-    """The seed, modification time and path of each scenario that a campaign has saved."""
-    return {(int(seed), file.stat().st_mtime_ns, file) for file in folder.glob("seed-*.json")
-            if (seed := file.stem.removeprefix("seed-")).isdecimal()}
-
-
 def find_bug(program: Path, flags: argparse.Namespace) -> None:
     folder = flags.out / "fuzz" / program.name
     earlier = findings_in(folder)
@@ -120,33 +97,22 @@ def find_bug(program: Path, flags: argparse.Namespace) -> None:
     print(lockstep("run", shrunk["file"], "--fabric", "loop", "--out", str(flags.out / "runs")), end="")
 
 
-class Parser(argparse.ArgumentParser):
-    def error(self, message: str) -> NoReturn:
-        raise Failed(f"{message}; see ./lockstep library --help", 64)
+def perform(flags: argparse.Namespace) -> None:
+    program = build(flags.name)
+    if flags.build:
+        print(os.path.relpath(program))
+    else:
+        find_bug(program, flags)
 
 
 def main(arguments: list[str]) -> int:
     if "-h" in arguments or "--help" in arguments:
         print((__doc__ or "").strip())
         return 0
-    parser = Parser(add_help=False, allow_abbrev=False)
+    parser = Parser("library")
     parser.add_argument("name", metavar="NAME", choices=NAMES)
-    parser.add_argument("--seeds", default="1..200")
-    parser.add_argument("--set", action="append", default=[])
-    parser.add_argument("--jobs", default="1")
-    parser.add_argument("--out", type=Path, default=Path("results"))
     parser.add_argument("--build", action="store_true")
-    try:
-        flags = parser.parse_args(arguments)
-        program = build(flags.name)
-        if flags.build:
-            print(os.path.relpath(program))
-        else:
-            find_bug(program, flags)
-    except (Failed, OSError) as error:
-        print(f"lockstep library: {error}", file=sys.stderr)
-        return error.code if isinstance(error, Failed) else 70
-    return 0
+    return parser.perform(arguments, perform)
 
 
 if __name__ == "__main__":

@@ -109,10 +109,11 @@ class Checks:
         return 1 if self.failed else 0
 
 
-def stories():
-    """Every scenario file, by its path from the root."""
+def stories(with_programs=False):
+    """Every scenario file, by its path from the root. Those of scenarios/programs run only with fetched servers."""
+    left_out = {"platforms"} if with_programs else {"platforms", "programs"}
     found = sorted(SCENARIOS.glob("*/*.json"))
-    return [str(path.relative_to(ROOT)) for path in found if path.parent.name != "platforms"]
+    return [str(path.relative_to(ROOT)) for path in found if path.parent.name not in left_out]
 
 
 def program_from_arguments(usage):

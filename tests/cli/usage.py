@@ -225,13 +225,13 @@ def check_terminal(context):
 
 def check_list_show_validate(context):
     checks, program = context.checks, context.program
-    listed = program.run("list")
-    missing = [story for story in stories() if story not in listed.out]
+    listed, files = program.run("list"), stories(with_programs=True)
+    missing = [story for story in files if story not in listed.out]
     checks.that(listed.code == 0 and not missing, "list names every story", missing)
     beside_studies = [line for line in listed.out.splitlines() if not line.startswith("scenarios/studies/")]
-    checks.equal(len(beside_studies), len(stories()), "list has a line a story")
-    valid = program.run("validate", *stories())
-    checks.that(valid.code == 0 and len(valid.out.splitlines()) == len(stories()),
+    checks.equal(len(beside_studies), len(files), "list has a line a story")
+    valid = program.run("validate", *files)
+    checks.that(valid.code == 0 and len(valid.out.splitlines()) == len(files),
                 "every story is valid", valid)
     mixed = program.run("validate", stories()[0], "nowhere.json", stories()[1])
     checks.that(mixed.code == 65 and len(mixed.out.splitlines()) == 2

@@ -60,7 +60,7 @@ def check_digests(root):
     def digests(said):
         return dict(re.findall(r'^(\S+) "digest":"(\w+)"', said, re.M))
     stories = [str(file.relative_to(ROOT)) for file in sorted(ROOT.glob("scenarios/*/*.json"))
-               if file.parent.name != "studies" and '"protocol"' in file.read_text()]
+               if file.parent.name not in ("studies", "programs") and '"protocol"' in file.read_text()]
     for fabric, some in (("loop", stories), ("simgrid", stories[::4])):
         ours = digests(must("bash", "-c", runs("lockstep", QUICK_SECONDS, some, fabric), cwd=ROOT))
         theirs = digests(root.run(runs("lockstep", 600, ours, fabric)))

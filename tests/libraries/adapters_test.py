@@ -17,6 +17,7 @@ sys.dont_write_bytecode = True
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / name) for name in ("tests/python", "tools")]
 
 import library  # noqa: E402
+import steps  # noqa: E402
 from project import PROGRAM, ROOT, Project  # noqa: E402
 
 
@@ -80,7 +81,7 @@ class PySyncObj(Adapter, Project):
         self.assert_shorter_than("pysyncobj_adapter.py", 120)
 
     def test_one_command_reports_a_lost_write(self):
-        library.SIMULATOR = PROGRAM
+        steps.SIMULATOR = PROGRAM
         (self.folder / "fuzz/pysyncobj_adapter.py").mkdir(parents=True)
         self.write("fuzz/pysyncobj_adapter.py/seed-0.json", "from an earlier campaign, and not to be read")
         with contextlib.redirect_stdout(io.StringIO()) as printed:

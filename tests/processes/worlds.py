@@ -70,7 +70,7 @@ def run_all(program):
     passed, refused, jobs = 0, set(), []
     with concurrent.futures.ThreadPoolExecutor(3) as pool:
         for story in sorted((ROOT / "scenarios").glob("*/*.json")):
-            if story.parent.name == "platforms":
+            if story.parent.name in ("platforms", "programs"):
                 continue
             name = str(story.relative_to(ROOT))
             scenario = json.loads(run(program, "show", name).stdout)

@@ -1,0 +1,91 @@
+#!/usr/bin/env python3
+"""published_test.py PROGRAM [EXAMPLE…]: campaigns find the failures of results/program_bugs.md, and the controls pass.
+
+The servers are fetched into $LOCKSTEP_PACKAGES, or else into a folder beside PROGRAM.
+"""
+
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+from typing import NamedTuple
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "cli"))
+
+from support import ROOT, SCENARIOS, Checks, program_from_arguments  # noqa: E402
+
+LIMIT_SECONDS = 1800
+
+
+class Case(NamedTuple):
+    example: str  # in scenarios/programs
+    rules: tuple  # the shrunk finding violates one of these; empty for a campaign that must pass
+    seeds: str  # a run repeats only on one host, so a search gets many more seeds than it usually needs
+    settings: tuple = ()
+    most_faults: int = 3  # in the shrunk finding
+
+
+LOST = ("lost write", "linearizability")
+PASSES = ()
+CASES = [
+    Case("etcd", PASSES, "1..10"),
+    Case("etcd", ("linearizability",), "1..50", ("config.client.http.get.body.serializable=true",)),
+    Case("etcd_single_node", LOST, "1..100"),
+    Case("etcd_single_node", PASSES, "1..30", ('config.packages=["etcd-server"]',)),
+    Case("etcd_lease", ("lease ends early",), "1..200"),
+    Case("etcd_lease", PASSES, "1..10", ('fuzz.faults=["kill"]',)),
+]
+
+
+def command(program, case, *words):
+    return subprocess.run([sys.executable, "-B", ROOT / "tools/program.py", case.example,
+                           *(f"--set={setting}" for setting in case.settings), *words],
+                          env=os.environ | {"LOCKSTEP_PROGRAM": program.path}, capture_output=True, text=True,
+                          timeout=LIMIT_SECONDS)
+
+
+def check_finding(checks, program, case, name):
+    with tempfile.TemporaryDirectory(prefix="lockstep-published-") as folder:
+        out = pathlib.Path(folder)
+        done = command(program, case, "--seeds", case.seeds, "--out", out)
+        if not checks.equal(done.returncode, 0, f"{name}: finds a failure", done.stdout + done.stderr):
+            return
+        file = next(out.glob("fuzz/*/*.shrunk.json"))
+        shrunk = json.loads(program.run("show", file).out)
+        checks.that(shrunk["expect"]["violates"] in case.rules, f"{name}: violates one of {case.rules}", done.stdout)
+        checks.that(len(shrunk.get("faults", [])) <= case.most_faults, f"{name}: the finding is small", shrunk)
+        checks.that(list(out.glob("runs/**/report.html")), f"{name}: there is a report")
+        again = program.run("run", file, "--no-write", limit=LIMIT_SECONDS)
+        checks.that(again.code == 0 and f"digest: {again.verdict()['digest']}" in done.stdout,
+                    f"{name}: the finding repeats with the same digest", again)
+
+
+def check_control(checks, program, case, name):
+    done = program.run("fuzz", SCENARIOS / f"programs/{case.example}.json", "--seeds", case.seeds, "--twice", 30,
+                       *(f"--set={setting}" for setting in case.settings), "--no-write", limit=LIMIT_SECONDS)
+    checks.equal(done.code, 0, f"{name}: passes, and its runs repeat", done.out + done.err)
+
+
+def main():
+    program, checks = program_from_arguments(__doc__), Checks()
+    os.environ.setdefault("LOCKSTEP_PACKAGES", str(pathlib.Path(program.path).with_name("servers")))
+    examples = {path.stem for path in SCENARIOS.glob("programs/*.json")}
+    checks.equal({case.example for case in CASES}, examples, "every example has a case")
+    for case in CASES:
+        if sys.argv[2:] and case.example not in sys.argv[2:]:
+            continue
+        name = " ".join((case.example, *case.settings))
+        fetched = command(program, case, "--fetch")
+        if "conda-forge/" in fetched.stderr and not any(map(shutil.which, ("micromamba", "mamba", "conda"))):
+            print(f"skipped {name}: {fetched.stderr}")
+        elif checks.equal(fetched.returncode, 0, f"{name}: its packages are fetched", fetched.stderr):
+            (check_finding if case.rules else check_control)(checks, program, case, name)
+    return checks.finish()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
