@@ -3,6 +3,7 @@
 #ifdef __x86_64__
 
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/times.h>
@@ -27,28 +28,61 @@ const std::map<long, Supervisor::Handler>& Supervisor::handlers() {
   return all;
 }
 
+const std::map<long, Supervisor::Handler>& Supervisor::rare_handlers() {
+  static const std::map<long, Handler> all = [] {
+    CallTable table;
+    add_id_calls(table);
+    table.add({SYS_semop, SYS_msgsnd, SYS_msgrcv, SYS_recvmmsg, SYS_sendmmsg},
+              [](Supervisor& self, Thread& thread) {
+                self.finish_or_wait(thread, self.attempt(thread));
+              });
+    table.add({SYS_semtimedop}, [](Supervisor& self, Thread& thread) { self.poll(thread, 3); });
+    // Only for redirect_path().
+    table.add({SYS_open, SYS_openat, SYS_stat, SYS_lstat, SYS_newfstatat, SYS_statx, SYS_statfs,
+               SYS_access, SYS_faccessat, SYS_faccessat2, SYS_readlink, SYS_readlinkat},
+              [](Supervisor&, Thread&) {});
+    return table.handlers;
+  }();
+  return all;
+}
+
+const std::map<long, Supervisor::Handler>& Supervisor::server_handlers() {
+  static const std::map<long, Handler> all = [] {
+    CallTable table;
+    add_machine_calls(table);
+    add_unsupported_calls(table);
+    table.add({SYS_connect}, [](Supervisor& self, Thread& thread) {
+      self.finish_or_wait(thread, self.attempt(thread));
+    });
+    return table.handlers;
+  }();
+  return all;
+}
+
 void Supervisor::add_clock_calls(CallTable& table) {
   table.add({SYS_clock_gettime}, [](Supervisor& self, Thread& thread) {
-    thread.write(thread.argument(1), timespec_of(self.read_clock(thread.int_argument(0))));
+    thread.write(thread.argument(1), timespec_of(self.read_clock(thread, thread.int_argument(0))));
     thread.answer(0);
   });
   table.add({SYS_clock_getres}, [](Supervisor&, Thread& thread) {
+    if (thread.int_argument(0) > CLOCK_TAI) throw BadArgument();
     thread.write(thread.argument(1), timespec{0, 1});
     thread.answer(0);
   });
   table.add({SYS_gettimeofday}, [](Supervisor& self, Thread& thread) {
-    thread.write(thread.argument(0), timeval_of(timespec_of(self.read_clock(CLOCK_REALTIME))));
+    thread.write(thread.argument(0),
+                 timeval_of(timespec_of(self.read_clock(thread, CLOCK_REALTIME))));
     thread.write<struct timezone>(thread.argument(1), {});
     thread.answer(0);
   });
   table.add({SYS_time}, [](Supervisor& self, Thread& thread) {
-    const time_t now = timespec_of(self.read_clock(CLOCK_REALTIME)).tv_sec;
+    const time_t now = timespec_of(self.read_clock(thread, CLOCK_REALTIME)).tv_sec;
     thread.write(thread.argument(0), now);
     thread.answer(now);
   });
   table.add({SYS_times}, [](Supervisor& self, Thread& thread) {
     thread.write(thread.argument(0), tms{});
-    thread.answer(self.read_clock(CLOCK_MONOTONIC).ns() / milliseconds(10).ns());
+    thread.answer(self.read_clock(thread, CLOCK_MONOTONIC).ns() / milliseconds(10).ns());
   });
   table.add({SYS_getrusage}, [](Supervisor&, Thread& thread) {
     thread.write(thread.argument(1), rusage{});
@@ -58,12 +92,14 @@ void Supervisor::add_clock_calls(CallTable& table) {
 
 void Supervisor::add_timer_calls(CallTable& table) {
   table.add({SYS_nanosleep}, [](Supervisor& self, Thread& thread) {
-    const auto length = thread.read<timespec>(thread.argument(0));
-    self.suspend(thread, Wait::sleep, self.clock_ + duration_of(length));
+    const Duration length = duration_of(checked(thread.read<timespec>(thread.argument(0))));
+    self.suspend(thread, Wait::sleep, self.clock_ + self.prolong_monitor_sleep(thread, length));
   });
   table.add({SYS_clock_nanosleep}, [](Supervisor& self, Thread& thread) {
-    const auto time = thread.read<timespec>(thread.argument(2));
+    const timespec time = checked(thread.read<timespec>(thread.argument(2)));
     const bool absolute = (thread.argument(1) & TIMER_ABSTIME) != 0;
+    if (thread.int_argument(0) > CLOCK_TAI) throw BadArgument();
+    thread.on_wall_clock = absolute && is_wall_clock(thread.int_argument(0));
     self.suspend(thread, Wait::sleep, self.deadline_of(time, thread.int_argument(0), absolute));
   });
   table.add({SYS_alarm, SYS_setitimer, SYS_getitimer},
@@ -88,11 +124,26 @@ void Supervisor::add_timer_calls(CallTable& table) {
 void Supervisor::add_blocking_calls(CallTable& table) {
   table.add({SYS_futex}, [](Supervisor& self, Thread& thread) { self.futex(thread); });
   table.add({SYS_read}, [](Supervisor& self, Thread& thread) { self.read(thread); });
-  table.add({SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg, SYS_splice, SYS_tee, SYS_sendfile},
+  table.add({SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg},
             [](Supervisor& self, Thread& thread) { self.write(thread); });
+  table.add({SYS_splice, SYS_tee, SYS_sendfile},
+            [](Supervisor& self, Thread& thread) { self.splice(thread); });
+  table.add({SYS_readv}, [](Supervisor& self, Thread& thread) {
+    if (!is_random_device(self.file_of(thread, thread.int_argument(0))))
+      return self.finish_or_wait(thread, self.attempt(thread));
+    long count = 0;
+    for (const iovec& piece : read_pieces(thread, thread.argument(1), thread.argument(2)))
+      count += self.fill_randomly(thread, reinterpret_cast<Address>(piece.iov_base), piece.iov_len);
+    thread.answer(count);
+  });
+  table.add({SYS_recvfrom}, [](Supervisor& self, Thread& thread) {
+    if ((thread.argument(3) & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL &&
+        self.socket_option<int>(thread, SO_TYPE) == SOCK_STREAM)
+      return self.transfer_in_kernel(thread);
+    self.finish_or_wait(thread, self.attempt(thread));
+  });
   table.add(
-      {SYS_readv, SYS_preadv2, SYS_recvfrom, SYS_recvmsg, SYS_accept, SYS_accept4, SYS_flock,
-       SYS_pause, SYS_rt_sigsuspend},
+      {SYS_preadv2, SYS_recvmsg, SYS_accept, SYS_accept4, SYS_flock, SYS_pause, SYS_rt_sigsuspend},
       [](Supervisor& self, Thread& thread) { self.finish_or_wait(thread, self.attempt(thread)); });
   table.add({SYS_poll, SYS_ppoll, SYS_rt_sigtimedwait},
             [](Supervisor& self, Thread& thread) { self.poll(thread, 2); });

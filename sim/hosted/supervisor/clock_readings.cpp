@@ -22,14 +22,10 @@ constexpr Address vdso_distance = 1 << 19;
 
 }  // namespace
 
-// At the stop for exec. Returns the address of our vDSO in the new program, or 0.
+// After an exec. Returns the address of our vDSO in the new program, or 0.
 Address Supervisor::map_vdso(Thread& thread, Address kernel_vdso) {
   Vdso::Clock* const shared = vdso_.clock();
   if (shared == nullptr) return 0;
-  shared->reading_time = reading_time.ns();
-  for (std::size_t id = 0; id < shared->origins.size(); ++id)
-    shared->origins[id] = origin_of(static_cast<clockid_t>(id)).ns();
-  attempt(thread);  // completes the exec
   const Address address = kernel_vdso + vdso_distance;
   const long result =
       inject_call(thread, SYS_shmat, {static_cast<Address>(vdso_.segment()), address, SHM_EXEC});
@@ -61,12 +57,16 @@ long Supervisor::inject_call(Thread& thread, long number,
 void Supervisor::grant_readings(const Thread& thread) {
   Vdso::Clock* const shared = vdso_.clock();
   if (shared == nullptr) return;
+  // The preview of preemptions takes time for each reading.
+  const std::int64_t in_a_row = preemption_.never() ? pause_at : most_readings_in_a_row;
   const auto most = std::min<std::int64_t>(
-      {thread.retrying ? 0 : most_readings_in_a_row, (pause_at - 1 - thread.polling) / cost_of_call,
+      {thread.retrying ? 0 : in_a_row, (pause_at - 1 - thread.polling) / cost_of_call,
        static_cast<std::int64_t>(most_calls_in_step - calls_in_step_)});
   Random preview = preemption_random_;
   granted_readings_ = pass_readings(thread, most, preview);
   shared->now.store(clock_.ns(), std::memory_order_relaxed);
+  shared->origins[CLOCK_PROCESS_CPUTIME_ID] = thread.group->cpu.ns() - clock_.ns();
+  shared->origins[CLOCK_THREAD_CPUTIME_ID] = thread.cpu.ns() - clock_.ns();
   shared->limit = (clock_ + reading_time * granted_readings_).ns();
 }
 
@@ -79,6 +79,7 @@ bool Supervisor::count_readings(Thread& thread) {
   pass_readings(thread, count, preemption_random_);
   granted_readings_ -= count;
   clock_ = clock_ + reading_time * count;
+  thread.use_cpu(reading_time * count);
   thread.polling += cost_of_call * static_cast<int>(count);
   calls_in_step_ += static_cast<std::size_t>(count);
   return count > 0;

@@ -2,10 +2,12 @@
 #include "sim/hosted/supervisor/supervisor.hpp"
 #ifdef __x86_64__
 
+#include <dirent.h>
 #include <poll.h>
-#include <sys/eventfd.h>
+#include <sys/ioctl.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
+#include <sys/timerfd.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -29,11 +31,26 @@ void send_timer_signal(pid_t process, pid_t thread, const sigevent& event) {
     syscall(SYS_rt_sigqueueinfo, process, info.si_signo, &info);
 }
 
-void discard_expirations(const Descriptor& file) {
-  pollfd readable{file.get(), POLLIN, 0};
-  eventfd_t count = 0;
-  if (::poll(&readable, 1, 0) > 0 && eventfd_read(file.get(), &count) != 0)
-    throw_errno("cannot reset a timer");
+// The program has a real timerfd, which is never armed. The supervisor keeps no copy, so that the
+// timerfd ends with its last descriptor, and recognises it by an id that it stores as the interval.
+void reset_timer_file(const Descriptor& file, int id, long nanoseconds_left = 0) {
+  const itimerspec setting{{century_s + id, 0}, {0, nanoseconds_left}};
+  if (timerfd_settime(file.get(), 0, &setting, nullptr) != 0) throw_errno("cannot reset a timer");
+}
+
+int timer_file_id(const Descriptor& file) {
+  itimerspec setting{};
+  if (timerfd_gettime(file.get(), &setting) != 0) return -1;
+  return static_cast<int>(setting.it_interval.tv_sec - century_s);
+}
+
+std::vector<int> open_descriptors(pid_t process) {
+  std::vector<int> found;
+  const std::string path = "/proc/" + std::to_string(process) + "/fd";
+  const std::unique_ptr<DIR, int (*)(DIR*)> folder(opendir(path.c_str()), closedir);
+  for (const dirent* entry = nullptr; folder && (entry = readdir(folder.get())) != nullptr;)
+    if (entry->d_name[0] != '.') found.push_back(std::atoi(entry->d_name));
+  return found;
 }
 
 }  // namespace
@@ -48,21 +65,56 @@ timespec timespec_of(Duration duration) {
 timespec timespec_of(timeval time) { return {time.tv_sec, time.tv_usec % century_s * 1000}; }
 timeval timeval_of(timespec time) { return {time.tv_sec, time.tv_nsec / 1000}; }
 
-Duration Supervisor::origin_of(clockid_t clock) const {
-  switch (clock) {
-    case CLOCK_REALTIME:
-    case CLOCK_REALTIME_COARSE:
-    case CLOCK_TAI: return epoch_;
-    case CLOCK_PROCESS_CPUTIME_ID:
-    case CLOCK_THREAD_CPUTIME_ID: return {};
-    // Some programs seed their random numbers from this clock, so it varies with the epoch.
-    default: return uptime_at_start + Duration(epoch_.ns() % uptime_at_start.ns());
-  }
+timespec checked(timespec time) {
+  if (time.tv_sec < 0 || time.tv_nsec < 0 || time.tv_nsec >= second_ns) throw BadArgument();
+  return time;
 }
 
-Duration Supervisor::read_clock(clockid_t clock) {
+bool is_wall_clock(clockid_t clock) {
+  return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ||
+         clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
+}
+
+Duration Supervisor::origin_of(clockid_t clock) const {
+  if (is_wall_clock(clock)) return epoch_ + wall_clock_offset_;
+  if (clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID) return {};
+  // Some programs seed their random numbers from this clock, so it varies with the epoch.
+  return uptime_at_start + Duration(epoch_.ns() % uptime_at_start.ns()) -
+         (facts_ == nullptr ? Duration() : facts_->booted.since_start());
+}
+
+Duration Supervisor::read_clock(Thread& thread, clockid_t clock) {
+  if (clock > CLOCK_TAI) throw BadArgument();
   clock_ = clock_ + reading_time;
-  return origin_of(clock) + clock_.since_start();
+  thread.use_cpu(reading_time);
+  if (clock == CLOCK_PROCESS_CPUTIME_ID) return thread.group->cpu;
+  if (clock == CLOCK_THREAD_CPUTIME_ID) return thread.cpu;
+  if (clock >= 0) return origin_of(clock) + clock_.since_start();
+  // A negative id names the processor time of a process or, with this bit, of a thread.
+  constexpr clockid_t of_thread = 4;
+  const pid_t named = ~(clock >> 3), owner = named == 0 ? thread.id : real_id(named);
+  for (const Thread& other : threads_)
+    if (other.id == owner) return (clock & of_thread) != 0 ? other.cpu : other.group->cpu;
+  throw BadArgument();
+}
+
+// At the start of a step. A wait until a time of day ends when the wall clock shows that time.
+void Supervisor::follow_wall_clock() {
+  const Duration offset = facts_ == nullptr ? Duration() : facts_->wall_clock_offset;
+  if (const Duration jump = offset - std::exchange(wall_clock_offset_, offset);
+      jump != Duration()) {
+    for (Thread& thread : threads_) {
+      if (thread.on_wall_clock && thread.deadline && !thread.is_held_back())
+        thread.deadline = *thread.deadline - jump;
+    }
+    for (auto& [key, timer] : timers_)
+      if (timer.on_wall_clock && timer.deadline) timer.deadline = *timer.deadline - jump;
+  }
+  Vdso::Clock* const shared = vdso_.clock();
+  if (shared == nullptr) return;
+  shared->reading_time = reading_time.ns();
+  for (std::size_t id = 0; id < shared->origins.size(); ++id)
+    shared->origins[id] = origin_of(static_cast<clockid_t>(id)).ns();
 }
 
 Instant Supervisor::deadline_of(timespec time, clockid_t clock, bool absolute) const {
@@ -76,11 +128,11 @@ itimerspec Supervisor::set_timer(Timer& timer, const std::optional<itimerspec>& 
       timer.deadline ? std::max(*timer.deadline - clock_, microseconds(1)) : Duration();
   const itimerspec previous{timespec_of(timer.interval), timespec_of(left)};
   if (!setting) return previous;
-  if (timer.file.get() >= 0) discard_expirations(timer.file);
-  timer.interval = duration_of(setting->it_interval);
+  const timespec value = checked(setting->it_value);
+  timer.interval = duration_of(checked(setting->it_interval));
+  timer.on_wall_clock = absolute && is_wall_clock(timer.clock);
   timer.deadline.reset();
-  if (duration_of(setting->it_value) > Duration())
-    timer.deadline = deadline_of(setting->it_value, timer.clock, absolute);
+  if (duration_of(value) > Duration()) timer.deadline = deadline_of(value, timer.clock, absolute);
   return previous;
 }
 
@@ -117,31 +169,35 @@ void Supervisor::create_posix_timer(Thread& thread) {
   thread.answer(0);
 }
 
-// The program gets an eventfd, which reads like a timerfd but which the supervisor can trigger.
 void Supervisor::create_timer_file(Thread& thread) {
-  Registers create = thread.call;
-  create.orig_rax = SYS_eventfd2;
-  create.argument(0) = 0;
-  thread.set(create);
   const auto descriptor = static_cast<int>(attempt(thread));
   thread.answer(descriptor);
   if (descriptor < 0) return;
-  Timer timer;
-  timer.clock = thread.int_argument(0);
-  timer.file = copy_descriptor(thread, descriptor);
-  if (timer.file.get() < 0)
-    throw Stuck{"uses a timerfd, but this host refuses pidfd_getfd; use --real-time"};
-  timers_[{virtual_id(thread.process_id), Timer::Kind::file, descriptor}] = std::move(timer);
+  const Descriptor file = copy_descriptor(thread, descriptor);
+  if (file.get() < 0)
+    throw Stuck{"uses a timerfd, but this host refuses pidfd_getfd" + advice(false)};
+  reset_timer_file(file, timer_files_);
+  timers_[{0, Timer::Kind::file, timer_files_++}].clock = thread.int_argument(0);
 }
 
 // The calls that get and set POSIX timers and timerfds have the same arguments.
 void Supervisor::access_timer(Thread& thread, Timer::Kind kind, bool sets) {
-  const auto found = timers_.find({virtual_id(thread.process_id), kind, thread.int_argument(0)});
+  const bool is_file = kind == Timer::Kind::file;
+  const Descriptor file = is_file ? copy_descriptor(thread, thread.int_argument(0)) : Descriptor();
+  if (is_file && file.get() < 0) return thread.answer(-EBADF);
+  const int id = is_file ? timer_file_id(file) : thread.int_argument(0);
+  const auto found = timers_.find({is_file ? 0 : virtual_id(thread.process_id), kind, id});
   if (found == timers_.end()) return thread.answer(-EINVAL);
   std::optional<itimerspec> setting;
   if (sets) setting = thread.read<itimerspec>(thread.argument(2));
   const bool absolute = sets && (thread.argument(1) & TIMER_ABSTIME) != 0;
   thread.write(thread.argument(sets ? 3 : 1), set_timer(found->second, setting, absolute));
+  if (is_file && sets) {
+    reset_timer_file(file, id);
+    found->second.file = {thread.id, thread.int_argument(0)};
+    if ((thread.argument(1) & TFD_TIMER_CANCEL_ON_SET) != 0)
+      report("asks a timerfd to report jumps of the clock, which is not supported");
+  }
   thread.answer(0);
 }
 
@@ -156,14 +212,45 @@ void Supervisor::fire_timers() {
       timer.deadline.reset();
     }
     ++changes_;
-    if (timer.file.get() < 0) {
-      send_timer_signal(real_id(std::get<0>(key)), real_id(timer.event._sigev_un._tid),
-                        timer.event);
+    const auto [process, kind, id] = key;
+    if (kind != Timer::Kind::file) {
+      send_timer_signal(real_id(process), real_id(timer.event._sigev_un._tid), timer.event);
       signals_pending_ = true;
-    } else if (eventfd_write(timer.file.get(), static_cast<eventfd_t>(count)) != 0) {
-      throw_errno("cannot trigger a timer");
+    } else if (!trigger_timer_file(timer, id, static_cast<std::uint64_t>(count))) {
+      timer.deadline.reset();
     }
   }
+}
+
+// Adds expirations. Returns false if the timerfd has been closed.
+bool Supervisor::trigger_timer_file(Timer& timer, int id, std::uint64_t count) {
+  Descriptor file;
+  const auto is_at = [&](const Thread& thread, int descriptor) {
+    file = copy_descriptor(thread, descriptor);
+    timer.file = {thread.id, descriptor};
+    return timer_file_id(file) == id;
+  };
+  const auto was_seen_in = [&](const Thread& thread) {
+    return thread.id == timer.file.first && is_at(thread, timer.file.second);
+  };
+  const auto is_in = [&](const Thread& thread) {
+    if (thread.id != thread.process_id) return false;
+    const std::vector<int> all = open_descriptors(thread.id);
+    return std::any_of(all.begin(), all.end(), [&](int one) { return is_at(thread, one); });
+  };
+  if (std::none_of(threads_.begin(), threads_.end(), was_seen_in) &&
+      std::none_of(threads_.begin(), threads_.end(), is_in))
+    return false;
+  pollfd readable{file.get(), POLLIN, 0};
+  if (std::uint64_t unread = 0; ::poll(&readable, 1, 0) > 0 && ::read(file.get(), &unread, 8) == 8)
+    count += unread;
+  constexpr unsigned long set_ticks = _IOW('T', 0, std::uint64_t);  // linux/timerfd.h
+  if (ioctl(file.get(), set_ticks, &count) == 0) return true;
+  // Not every kernel has that request.
+  if (count > 1) report("missed expirations of a timerfd, which this kernel cannot count");
+  reset_timer_file(file, id, 1);
+  while (::poll(&readable, 1, -1) < 0 && errno == EINTR) continue;
+  return true;
 }
 
 }  // namespace lockstep::sim::supervisor

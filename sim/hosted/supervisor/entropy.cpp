@@ -2,7 +2,11 @@
 #include "sim/hosted/supervisor/supervisor.hpp"
 #ifdef __x86_64__
 
+#include <asm/prctl.h>
+#include <cpuid.h>
 #include <elf.h>
+#include <sys/syscall.h>
+#include <sys/sysmacros.h>
 
 #include <algorithm>
 #include <array>
@@ -13,6 +17,10 @@ namespace {
 constexpr std::size_t most_random_bytes = 32 << 20;  // in one call, as in the kernel
 
 }  // namespace
+
+bool is_random_device(const struct stat& file) {
+  return S_ISCHR(file.st_mode) && (file.st_rdev == makedev(1, 8) || file.st_rdev == makedev(1, 9));
+}
 
 long Supervisor::fill_randomly(const Thread& thread, Address buffer, std::size_t size) {
   size = std::min(size, most_random_bytes);
@@ -33,14 +41,35 @@ void Supervisor::rewrite_auxiliary_vector(Thread& thread) {
     const auto entry = thread.read<Elf64_auxv_t>(place);
     if (entry.a_type == AT_NULL) return;
     if (entry.a_type == AT_SYSINFO_EHDR) {
-      const Address ours = map_vdso(thread, entry.a_un.a_val);
+      const Address ours = thread.group->vdso = map_vdso(thread, entry.a_un.a_val);
       thread.write(place, Elf64_auxv_t{ours == 0 ? AT_IGNORE : entry.a_type, {ours}});
     }
     if (entry.a_type == AT_RANDOM) fill_randomly(thread, entry.a_un.a_val, 16);
   }
 }
 
-// After SIGSEGV: reads the virtual cycle counter for the thread. Returns false for a real fault.
+// After an exec. Programs ask cpuid before they use rdrand, and some processors can trap cpuid. The
+// trap slows every switch between threads, and Go's runtime does not use rdrand.
+void Supervisor::hide_random_instructions(Thread& thread) {
+  if (thread.group->is_go || inject_call(thread, SYS_arch_prctl, {ARCH_SET_CPUID, 0}) == 0) return;
+  report("may get random numbers from the processor (rdrand), which this host cannot hide");
+}
+
+void Supervisor::identify_processor(Registers& registers) {
+  const auto leaf = static_cast<unsigned>(registers.rax);
+  const auto subleaf = static_cast<unsigned>(registers.rcx);
+  const auto [known, is_new] = processor_leaves_.try_emplace({leaf, subleaf});
+  auto& [a, b, c, d] = known->second;
+  if (is_new) __cpuid_count(leaf, subleaf, a, b, c, d);
+  // Hide the number of the core, random numbers, and transactions, which abort at random.
+  constexpr unsigned core_number = 0xffU << 24, rdpid = 1U << 22;
+  if (leaf == 1) b &= ~core_number, c &= ~unsigned{bit_RDRND};
+  if (leaf == 7 && subleaf == 0) b &= ~unsigned{bit_RDSEED | bit_RTM | bit_HLE}, c &= ~rdpid;
+  if (leaf == 0xb || leaf == 0x1f) d = 0;
+  std::tie(registers.rax, registers.rbx, registers.rcx, registers.rdx) = std::tie(a, b, c, d);
+}
+
+// After SIGSEGV: executes rdtsc, rdtscp or cpuid for the thread. Returns false for a real fault.
 bool Supervisor::emulate_instruction(Thread& thread) {
   Registers registers = thread.registers();
   std::array<std::uint8_t, 3> code{};
@@ -49,10 +78,16 @@ bool Supervisor::emulate_instruction(Thread& thread) {
   } catch (const BadAddress&) {
     return false;
   }
+  if (code[0] == 0x0f && code[1] == 0xa2) {
+    identify_processor(registers);
+    registers.rip += 2;
+    thread.set(registers);
+    return true;
+  }
   const bool is_rdtsc = code[1] == 0x31;
   const bool is_rdtscp = code[1] == 0x01 && code[2] == 0xf9;
   if (code[0] != 0x0f || !(is_rdtsc || is_rdtscp)) return false;
-  const auto cycles = static_cast<std::uint64_t>(read_clock(CLOCK_MONOTONIC).ns());
+  const auto cycles = static_cast<std::uint64_t>(read_clock(thread, CLOCK_MONOTONIC).ns());
   registers.rax = cycles & 0xffffffffU;
   registers.rdx = cycles >> 32;
   if (is_rdtscp) registers.rcx = 0;

@@ -30,6 +30,15 @@ void reset_inherited_state() {
   for (const char* name : {"_", "PWD", "OLDPWD", "SHLVL"}) unsetenv(name);
 }
 
+void replace_environment(const std::vector<std::string>& variables) {
+  clearenv();
+  for (const std::string& variable : variables) putenv(strdup(variable.c_str()));
+  setenv("PATH", "/usr/local/bin:/usr/bin:/bin:/usr/local/sbin:/usr/sbin:/sbin", 0);
+  setenv("HOME", ".", 0);
+  setenv("LANG", "C.UTF-8", 0);
+  setenv("TZ", "UTC", 0);
+}
+
 bool read_available(const Pipe& pipe, std::string& to) {
   char buffer[1 << 16];  // the capacity of a pipe
   const ssize_t count = read(pipe.reader.get(), buffer, sizeof buffer);
@@ -56,7 +65,8 @@ Pipe::Pipe() {
   if (fstat(ends[0], &identity) != 0) throw_errno("cannot examine a pipe");
 }
 
-pid_t StandardStreams::launch(const Command& command, const std::function<void()>& prepare) {
+pid_t StandardStreams::launch(const Command& command, const std::function<void()>& prepare,
+                              bool is_last) {
   std::vector<std::string> texts = command.arguments;
   std::vector<char*> arguments;
   for (std::string& text : texts) arguments.push_back(text.data());
@@ -70,6 +80,7 @@ pid_t StandardStreams::launch(const Command& command, const std::function<void()
     dup2(output_.writer.get(), STDOUT_FILENO);
     dup2(errors_.writer.get(), STDERR_FILENO);
     reset_inherited_state();
+    if (command.environment) replace_environment(*command.environment);
     prepare();
     closefrom(STDERR_FILENO + 1);
     if (chdir(command.directory.c_str()) == 0) execvp(arguments[0], arguments.data());
@@ -77,6 +88,7 @@ pid_t StandardStreams::launch(const Command& command, const std::function<void()
             std::strerror(errno));
     _exit(cannot_execute);
   }
+  if (!is_last) return id;
   // The reader of the input stays open, so that writing to a dead program raises no SIGPIPE.
   output_.writer = Descriptor();
   errors_.writer = Descriptor();

@@ -44,7 +44,8 @@ struct Pipe {
 class StandardStreams {
  public:
   // Starts the program. `prepare` runs in the new process before the program replaces it.
-  pid_t launch(const Command& command, const std::function<void()>& prepare);
+  // Further commands can share the streams until the last one has been started.
+  pid_t launch(const Command& command, const std::function<void()>& prepare, bool is_last = true);
 
   void queue(std::string_view input) { queued_ += input; }
   // Moves queued input into the pipe. Returns whether any input was moved.

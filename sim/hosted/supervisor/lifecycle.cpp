@@ -1,4 +1,4 @@
-// Follows threads and processes as they start, stop and end, and gives them repeatable ids.
+// Follows threads and processes as they start, stop and end.
 #include "sim/hosted/supervisor/supervisor.hpp"
 #ifdef __x86_64__
 
@@ -14,6 +14,12 @@ constexpr std::size_t most_threads = 4096;
 // A thread that computes this long may be spinning on a variable that another thread has to set.
 constexpr Duration first_preemption = seconds(1);
 
+bool is_crash(int status) {
+  const int signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+  return signal == SIGSEGV || signal == SIGABRT || signal == SIGBUS || signal == SIGILL ||
+         signal == SIGFPE;
+}
+
 }  // namespace
 
 Supervisor::~Supervisor() {
@@ -23,6 +29,7 @@ Supervisor::~Supervisor() {
     kill(thread.process_id, SIGKILL);
     reap_process(thread.process_id);
   }
+  remove_ipc_objects();
 }
 
 Thread& Supervisor::add_thread(pid_t id, pid_t process, pid_t parent) {
@@ -32,12 +39,14 @@ Thread& Supervisor::add_thread(pid_t id, pid_t process, pid_t parent) {
   thread.id = id;
   thread.process_id = process;
   thread.parent_id = parent;
+  if (id == process) thread.group = std::make_shared<ThreadGroup>();
   return thread;
 }
 
 // Returns the status of the running thread's next stop. Throws ThreadDied or Stuck.
 int Supervisor::await_stop(Thread& thread) {
   Duration cpu_before, blocked;
+  thread.at_entry = thread.passed = false;
   for (int ticks = 0;; ++ticks) {
     int status = 0;
     const pid_t found = waitpid(thread.id, &status, __WALL);
@@ -71,9 +80,16 @@ int Supervisor::await_stop(Thread& thread) {
       if (blocked <= cpu_limit_) continue;
       const std::string call = thread.proc_file("syscall");
       throw Stuck{"is blocked in system call " + call.substr(0, call.find(' ')) +
-                  ", which is not supported in virtual time; use --real-time"};
+                  ", which is not supported in virtual time" + advice(false)};
     }
   }
+}
+
+// What the user can do about a stuck program. Only Maelstrom's tests can run in real time.
+std::string Supervisor::advice(bool about_limit) const {
+  if (!about_limit) return is_server_ ? "" : "; use --real-time";
+  return std::string("; unless that is an endless loop, raise ") +
+         (is_server_ ? "config.cpu_limit" : "--cpu-limit or use --real-time");
 }
 
 // Detects an endless loop that makes a system call now and then, such as for a garbage collection.
@@ -85,21 +101,20 @@ void Supervisor::watch_pace(pid_t process, Duration cpu_total) {
   }
   const Duration limit = cpu_limit_ * 4;
   if (cpu_total - pace_cpu_.try_emplace(process, cpu_total).first->second <= limit) return;
-  throw Stuck{"computed for " + to_text(limit) +
-              " within one virtual second; unless that is an endless loop, raise --cpu-limit or "
-              "use --real-time"};
+  throw Stuck{"computed for " + to_text(limit) + " within one virtual second" + advice(true)};
 }
 
 // `used` is the processor time since the thread's latest intercepted call.
 void Supervisor::watch_computation(Thread& thread, Duration used) {
   if (spun_ + used > cpu_limit_)
-    throw Stuck{
-        "computed for " + to_text(cpu_limit_) +
-        " without waiting; unless that is an endless loop, raise --cpu-limit or use --real-time"};
+    throw Stuck{"computed for " + to_text(cpu_limit_) + " without waiting" + advice(true)};
   if (!has_siblings(thread) || thread.polling >= pause_at) return;
   if (used < (thread.preempted ? Host::tick / 2 : first_preemption)) return;
   spun_ = spun_ + used;
   step_.repeatable = false;
+  report(
+      "has a thread that computed without a system call and was preempted in real time, so the "
+      "run may not repeat");
   preemption_ = {};  // the thread may be spinning on a lock whose holder was preempted
   thread.preempted = true;
   thread.polling = pause_at;
@@ -115,11 +130,23 @@ long Supervisor::attempt(Thread& thread) {
   return thread.registers().result();
 }
 
+// The same for a call that cannot block. Some calls do less if an interrupt is pending.
+long Supervisor::complete(Thread& thread) {
+  thread.resume_until_call();
+  await_stop(thread);
+  return thread.registers().result();
+}
+
 void Supervisor::on_clone(Thread& thread, bool is_vfork) {
   const pid_t id = thread.new_child();
   const bool is_process = Tracee{id}.process() != thread.process_id;
-  await_stop(is_process ? add_thread(id, id, thread.process_id)
-                        : add_thread(id, thread.process_id, thread.parent_id));
+  Thread& child = is_process ? add_thread(id, id, thread.process_id)
+                             : add_thread(id, thread.process_id, thread.parent_id);
+  if (is_process)
+    child.group->vdso = thread.group->vdso;
+  else
+    child.group = thread.group;
+  await_stop(child);
   if (threads_.size() > most_threads)
     throw Stuck{"has more than " + std::to_string(most_threads) + " threads and processes"};
   if (!is_process) step_.started_thread = true;
@@ -133,8 +160,15 @@ void Supervisor::on_exec(Thread& thread) {
   }
   release_vfork_parent(thread.id);
   note_streams_closed_on_exec(thread);
+  ThreadGroup& group = *thread.group;
+  group.files.clear();
+  group.vdso = 0;
+  group.go_monitor = 0;
+  group.is_go = is_server_ && is_go_program(thread);
+  attempt(thread);  // completes the exec
   try {
     rewrite_auxiliary_vector(thread);
+    if (facts_ != nullptr) hide_random_instructions(thread);
   } catch (const BadAddress&) {
     throw Stuck{"is not a readable 64-bit program, which virtual time requires"};
   }
@@ -158,12 +192,7 @@ void Supervisor::exit_thread(Thread& thread) {
   } else {
     reap(thread);
   }
-  // Whoever joins the thread waits on a futex that held the thread's id.
-  for (Thread& other : threads_) {
-    if (is_sibling(other) && other.wait == Wait::futex &&
-        other.read<int>(other.argument(0)) != other.int_argument(2))
-      other.answer(0);
-  }
+  wake_changed_futexes(thread);
 }
 
 void Supervisor::reap(Thread& thread, int options) {
@@ -191,35 +220,21 @@ void Supervisor::note_death(Thread& thread, int status) {
   if (thread.id != thread.process_id) return;
   signals_pending_ = true;  // SIGCHLD
   release_vfork_parent(thread.id);
+  thread.group->files.clear();
+  wake_changed_futexes(thread);
+  for (Thread& other : threads_)
+    if (other.parent_id == thread.id) other.parent_id = 0;
   const pid_t id = virtual_id(thread.id);
   std::erase_if(timers_, [&](const auto& timer) { return std::get<0>(timer.first) == id; });
   // A wrapper may leave the real program running in the background.
   const bool others_live = std::any_of(threads_.begin(), threads_.end(),
                                        [](const Thread& other) { return other.is_alive(); });
-  if (others_live && (id != first_virtual_id_ || status == 0)) return;
+  const std::string& command = thread.group->command;
+  const bool daemon_crashed = is_server_ && thread.parent_id == 0 && is_crash(status);
+  if (others_live && !daemon_crashed && (command.empty() || status == 0)) return;
   step_.state = Step::State::exited;
   step_.reason = exit_text(status);
-}
-
-// Every process outside the program appears as the parent of the first process.
-pid_t Supervisor::virtual_id(pid_t real) const {
-  const auto found = virtual_ids_.find(real);
-  return found == virtual_ids_.end() ? first_virtual_id_ - 1 : found->second;
-}
-
-// A negative id names a process group. The C library also knows the real ids of its threads.
-pid_t Supervisor::real_id(pid_t seen) const {
-  const auto index = static_cast<std::size_t>(std::abs(long{seen}) - first_virtual_id_);
-  if (index >= real_ids_.size()) return seen;
-  return seen < 0 ? -real_ids_[index] : real_ids_[index];
-}
-
-long Supervisor::attempt_with_real_ids(Thread& thread, std::initializer_list<int> arguments) {
-  Registers call = thread.call;
-  for (const int index : arguments)
-    call.argument(index) = static_cast<Address>(real_id(thread.int_argument(index)));
-  thread.set(call);
-  return attempt(thread);
+  if (has_companions_ && !command.empty()) step_.reason += " (" + command + ")";
 }
 
 }  // namespace lockstep::sim::supervisor

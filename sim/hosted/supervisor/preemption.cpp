@@ -62,12 +62,10 @@ Supervisor::Preemption Supervisor::choose_preemption(const Thread& thread) {
 // number of readings before the first one that is preempted.
 std::int64_t Supervisor::pass_readings(const Thread& thread, std::int64_t most,
                                        Random& random) const {
-  const bool may_preempt = has_siblings(thread);
+  if (preemption_.never() || !has_siblings(thread)) return std::max<std::int64_t>(most, 0);
   std::int64_t count = 0;
   for (Instant at = clock_; count < most; ++count, at = at + reading_time) {
-    if (may_preempt && at >= next_preemption_ &&
-        draw_preemption(SYS_clock_gettime, preemption_, random))
-      break;
+    if (at >= next_preemption_ && draw_preemption(SYS_clock_gettime, preemption_, random)) break;
   }
   return count;
 }

@@ -18,17 +18,30 @@
 
 namespace lockstep::sim::supervisor {
 
+class Extension;   // extension.hpp
+struct HostFacts;  // host_facts.hpp
+
 struct Command {
   std::vector<std::string> arguments;  // the first one is the program's path
   std::string directory;               // the working directory
   Duration cpu_limit = seconds(5);     // computing this long without waiting is an endless loop
   Ratio preemption = {};  // in virtual time: how often a system call holds its thread back
+  // "NAME=VALUE". If this is set, the program inherits no variable, and PATH is searched from here.
+  // PATH, HOME, LANG, TZ and a few settings of language runtimes have defaults.
+  std::optional<std::vector<std::string>> environment = {};
+  // In virtual time: further commands, with the same directory, environment and standard streams.
+  // The program has exited when any command fails, or when no process is left.
+  std::vector<std::vector<std::string>> companions = {};
 };
 
 // What the program would otherwise get from the host.
 struct VirtualHost {
   std::uint64_t seed = 0;  // for random bytes, process ids and the order of threads
   Duration epoch;          // the time since 1970 at instant 0
+  // Each of these is optional, and must outlive the process.
+  Extension* network = nullptr;
+  Extension* disk = nullptr;
+  const HostFacts* facts = nullptr;
 };
 
 struct Step {
@@ -41,6 +54,9 @@ struct Step {
   bool repeatable = true;         // false if the step depended on the speed of the host
   bool started_thread = false;    // known only in virtual time
   std::uint64_t preemptions = 0;  // at seeded points
+  // What the simulation does not cover, as predicates such as "calls io_setup, which is not
+  // supported". A process reports each text once.
+  std::vector<std::string> unmodelled = {};
 };
 
 // The destructor kills the program and every process that the program started.

@@ -1,10 +1,13 @@
 // Puts a new process under supervision, and finds out whether the host allows that.
+#include <fcntl.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
+#include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -25,39 +28,59 @@ namespace {
 // Virtual ids start above the kernel's limit, so that they never name a real process.
 constexpr std::int64_t least_virtual_id = 5'000'000, greatest_first_id = 90'000'000;
 
-std::vector<sock_filter> system_call_filter() {
-  std::vector<sock_filter> filter{BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, arch)),
-                                  BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0),
-                                  BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS),
-                                  BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr))};
-  const auto trace = [&](long number) {
-    filter.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, static_cast<unsigned>(number), 0, 1));
-    filter.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE));
+// A seccomp program. The first rule that applies to a call decides.
+class CallFilter {
+ public:
+  struct Condition {
+    unsigned argument, value;
+    unsigned short comparison = BPF_JEQ;
   };
-  const auto trace_for_standard_streams = [&](unsigned number, unsigned argument) {
-    const unsigned descriptor = unsigned{offsetof(seccomp_data, args)} + 8 * argument;
-    filter.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 4));
-    filter.push_back(BPF_STMT(BPF_LD | BPF_W | BPF_ABS, descriptor));
-    filter.push_back(BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, STDERR_FILENO, 1, 0));
-    filter.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE));
-    filter.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW));
-  };
-  for (const auto& [number, handler] : Supervisor::handlers()) trace(number);
-  // For Supervisor::note_descriptor_change().
-  trace(SYS_signalfd);
-  trace(SYS_signalfd4);
-  trace_for_standard_streams(SYS_close, 0);
-  trace_for_standard_streams(SYS_close_range, 0);
-  trace_for_standard_streams(SYS_dup2, 1);
-  trace_for_standard_streams(SYS_dup3, 1);
-  filter.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW));
-  return filter;
+  void add(long number, unsigned action, std::initializer_list<Condition> conditions = {}) {
+    auto left = static_cast<unsigned char>(2 * conditions.size() + 1);
+    load(offsetof(seccomp_data, nr));
+    code_.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, static_cast<unsigned>(number), 0, left));
+    for (const Condition& condition : conditions) {
+      left = static_cast<unsigned char>(left - 2);
+      load(offsetof(seccomp_data, args) + 8 * condition.argument);
+      const auto jump = static_cast<unsigned short>(BPF_JMP | condition.comparison | BPF_K);
+      code_.push_back({jump, 0, left, condition.value});
+    }
+    code_.push_back(BPF_STMT(BPF_RET | BPF_K, action));
+  }
+  void add_from(unsigned number, unsigned action) {
+    load(offsetof(seccomp_data, nr));
+    code_.push_back(BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, number, 0, 1));
+    code_.push_back(BPF_STMT(BPF_RET | BPF_K, action));
+  }
+  bool install() {
+    code_.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW));
+    const sock_fprog program{static_cast<unsigned short>(code_.size()), code_.data()};
+    return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
+           prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0;
+  }
+
+ private:
+  void load(std::size_t offset) {
+    if (std::exchange(loaded_, offset) == offset && offset == offsetof(seccomp_data, nr)) return;
+    code_.push_back(BPF_STMT(BPF_LD | BPF_W | BPF_ABS, static_cast<unsigned>(offset)));
+  }
+
+  std::vector<sock_filter> code_{BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, arch)),
+                                 BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0),
+                                 BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS)};
+  std::size_t loaded_ = offsetof(seccomp_data, arch);
+};
+
+// Runs in the new process, which waits until it is traced. It must not keep Lockstep's descriptors
+// in the meantime, because some of them stand for the sockets of other programs.
+void wait_until_traced(const Pipe& traced) {
+  constexpr int kept = STDERR_FILENO + 1;
+  dup2(traced.reader.get(), kept);
+  closefrom(kept + 1);
+  if (char byte = 0; read(kept, &byte, 1) != 1) _exit(EXIT_FAILURE);
 }
 
-// Runs in the new process, which waits until it is traced.
-void submit_to_supervision(Pipe& traced) {
-  traced.writer = Descriptor();
-  if (char byte = 0; read(traced.reader.get(), &byte, 1) != 1) _exit(EXIT_FAILURE);
+void fix_process_settings() {
   setpgid(0, 0);
   personality(ADDR_NO_RANDOMIZE);  // can_fix_addresses() reports a refusal
   // Files that one run leaves behind would change the next run.
@@ -65,11 +88,14 @@ void submit_to_supervision(Pipe& traced) {
   setenv("JAVA_TOOL_OPTIONS", "-XX:-UsePerfData", 0);
   // With idle processors, Go's monitor thread wakes about sixty times after every message.
   setenv("GOMAXPROCS", "1", 0);
-  std::vector<sock_filter> filter = system_call_filter();
-  const sock_fprog program{static_cast<unsigned short>(filter.size()), filter.data()};
-  if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) != 0 || prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
-      prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0)
-    _exit(EXIT_FAILURE);
+}
+
+// The supervisor keeps a copy of most descriptors of a server.
+void allow_many_descriptors() {
+  rlimit limit{};
+  if (getrlimit(RLIMIT_NOFILE, &limit) != 0) throw_errno("cannot read the limit of descriptors");
+  limit.rlim_cur = limit.rlim_max;
+  setrlimit(RLIMIT_NOFILE, &limit);  // open_file() reports a limit that is too low
 }
 
 }  // namespace
@@ -81,21 +107,87 @@ Supervisor::Supervisor(const Command& command, const VirtualHost& host)
       preemption_(command.preemption),
       epoch_(host.epoch),
       cpu_limit_(command.cpu_limit),
-      first_virtual_id_(static_cast<pid_t>(entropy_.between(least_virtual_id, greatest_first_id))) {
-  Pipe traced;
-  const pid_t id = streams_.launch(command, [&] { submit_to_supervision(traced); });
+      first_virtual_id_(static_cast<pid_t>(entropy_.between(least_virtual_id, greatest_first_id))),
+      facts_(host.facts),
+      is_server_(host.facts != nullptr || host.network != nullptr || host.disk != nullptr),
+      has_companions_(!command.companions.empty()) {
+  for (Extension* const extension : {host.network, host.disk}) {
+    if (extension == nullptr) continue;
+    Installed& installed = extensions_.emplace_back(Installed{extension, {}});
+    for (const long number : extension->calls())
+      installed.calls.set(static_cast<std::size_t>(number));
+  }
+  if (is_server_) allow_many_descriptors();
+  start_command(command, command.arguments, !has_companions_);
+  for (const std::vector<std::string>& arguments : command.companions)
+    start_command(command, arguments, &arguments == &command.companions.back());
+}
+
+void Supervisor::start_command(Command command, const std::vector<std::string>& arguments,
+                               bool is_last) {
+  command.arguments = arguments;
+  Pipe traced, prepared;
+  const auto prepare = [&] {
+    for (const Installed& installed : extensions_) installed.extension->prepare_process();
+    if (facts_ != nullptr) enter_machine();
+    wait_until_traced(traced);
+    fix_process_settings();
+    install_filter();
+  };
+  const pid_t id = streams_.launch(command, prepare, is_last);
+  prepared.writer = Descriptor();
+  for (char byte = 0; ::read(prepared.reader.get(), &byte, 1) < 0 && errno == EINTR;) continue;
   constexpr long options = PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEEXEC |
                            PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK;
   if (ptrace(PTRACE_SEIZE, id, nullptr, options) != 0) {
     const int error = errno;
     kill(id, SIGKILL);
     waitpid(id, nullptr, 0);
-    throw std::system_error(error, std::generic_category(), "ptrace is refused");
+    Step last;
+    if (is_last) streams_.drain(last);
+    throw std::system_error(error, std::generic_category(),
+                            last.errors.empty() ? "ptrace is refused" : last.errors);
   }
   Thread& first = add_thread(id, id, 0);
+  first.group->command = arguments.front().substr(arguments.front().rfind('/') + 1);
+  first.group->vdso = reinterpret_cast<Address>(vdso_.start());
   first.interrupt();
   await_stop(first);
   if (::write(traced.writer.get(), "", 1) != 1) throw_errno("cannot release a new process");
+}
+
+void Supervisor::install_filter() const {
+  constexpr unsigned trace = SECCOMP_RET_TRACE, allow = SECCOMP_RET_ALLOW;
+  constexpr unsigned first_call_after_linux_6_1 = 451, read_auxiliary_vector = 0x41555856;
+  CallFilter filter;
+  // Go's scheduler looks for events with these arguments, and reads the clock between two looks.
+  if (is_server_) filter.add(SYS_epoll_pwait, allow, {{2, 128}, {3, 0}});
+  for (const Installed& installed : extensions_) {
+    for (const long number : installed.extension->calls())
+      if (number != SYS_mmap) filter.add(number, trace);
+    if (!installed.calls[SYS_mmap]) continue;
+    filter.add(SYS_mmap, allow, {{3, MAP_ANONYMOUS, BPF_JSET}});
+    filter.add(SYS_mmap, trace, {{2, PROT_WRITE, BPF_JSET}, {3, MAP_SHARED, BPF_JSET}});
+  }
+  for (const auto& [number, handler] : handlers()) filter.add(number, trace);
+  for (const int operation : {F_GETLK, F_SETLKW, F_OFD_SETLKW, F_SETOWN, F_GETOWN_EX})
+    filter.add(SYS_fcntl, trace, {{1, static_cast<unsigned>(operation)}});
+  filter.add(SYS_fcntl, allow);
+  for (const auto& [number, handler] : rare_handlers()) filter.add(number, trace);
+  if (is_server_) {
+    for (const auto& [number, handler] : server_handlers()) filter.add(number, trace);
+    filter.add_from(first_call_after_linux_6_1, SECCOMP_RET_ERRNO | ENOSYS);
+    // The kernel's copy of that vector leads to the real clocks.
+    filter.add(SYS_prctl, SECCOMP_RET_ERRNO | EINVAL, {{0, read_auxiliary_vector}});
+  }
+  // For note_descriptor_change() and forget_closed_files().
+  for (const long number : {SYS_signalfd, SYS_signalfd4}) filter.add(number, trace);
+  for (const long number : {SYS_close, SYS_close_range, SYS_dup2, SYS_dup3}) {
+    const unsigned closed = number == SYS_dup2 || number == SYS_dup3 ? 1 : 0;
+    if (!is_server_) filter.add(number, allow, {{closed, STDERR_FILENO, BPF_JGT}});
+    filter.add(number, trace);
+  }
+  if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) != 0 || !filter.install()) _exit(EXIT_FAILURE);
 }
 
 std::unique_ptr<Process> start_in_virtual_time(const Command& command, const VirtualHost& host) {

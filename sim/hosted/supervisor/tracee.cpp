@@ -83,6 +83,27 @@ std::uint64_t Tracee::exchange_blocked_signals(std::uint64_t signals) const {
   return previous;
 }
 
+siginfo_t Tracee::signal() const {
+  siginfo_t signal{};
+  request(PTRACE_GETSIGINFO, id, &signal);
+  return signal;
+}
+
+void Tracee::set(const siginfo_t& signal) const { request(PTRACE_SETSIGINFO, id, &signal); }
+
+std::string Tracee::read_text(Address from) const {
+  constexpr std::size_t piece = 256, longest = 8192;  // an aligned piece lies within one page
+  std::string text;
+  while (text.size() < longest) {
+    const std::size_t before = text.size(), size = piece - (from + before) % piece;
+    text.resize(before + size);
+    read_bytes(from + before, &text[before], size);
+    if (const std::size_t end = text.find('\0', before); end != std::string::npos)
+      return text.erase(end);
+  }
+  return text;
+}
+
 void Tracee::read_bytes(Address from, void* to, std::size_t size) const {
   const iovec ours{to, size}, theirs{reinterpret_cast<void*>(from), size};
   if (process_vm_readv(id, &ours, 1, &theirs, 1, 0) != static_cast<ssize_t>(size))
@@ -116,7 +137,8 @@ PendingSignals Tracee::pending_signals() const {
   constexpr std::uint64_t ignored_by_default =
       signal_bit(SIGCHLD) | signal_bit(SIGCONT) | signal_bit(SIGURG) | signal_bit(SIGWINCH);
   const std::uint64_t ignored = signals("SigIgn") | (ignored_by_default & ~signals("SigCgt"));
-  return {(signals("SigPnd") | signals("ShdPnd")) & ~ignored, signals("SigBlk")};
+  const std::uint64_t pending = signals("SigPnd") | signals("ShdPnd"), blocked = signals("SigBlk");
+  return {pending & ~ignored, blocked, pending & blocked};
 }
 
 struct stat Tracee::file(int descriptor) const {

@@ -2,6 +2,7 @@
 #pragma once
 #ifdef __x86_64__
 
+#include <signal.h>
 #include <sys/stat.h>
 #include <sys/types.h>
 #include <sys/user.h>
@@ -29,6 +30,7 @@ struct Registers : user_regs_struct {
 // Sets of signals; signal N is bit N - 1. Signals that would be ignored are left out.
 struct PendingSignals {
   std::uint64_t pending = 0, blocked = 0;
+  std::uint64_t held = 0;  // pending and blocked, even if they would be ignored
 };
 
 // A request to a thread that has been killed does nothing. The next waitpid() reports the death.
@@ -47,7 +49,12 @@ struct Tracee {
   std::optional<std::uint64_t> exchange_code(Address place, std::uint64_t code) const;
   std::uint64_t exchange_blocked_signals(std::uint64_t signals) const;
 
+  // At the stop before the delivery of a signal.
+  [[nodiscard]] siginfo_t signal() const;
+  void set(const siginfo_t& signal) const;
+
   // These throw BadAddress.
+  [[nodiscard]] std::string read_text(Address from) const;  // up to a null byte, or 8 KiB
   void read_bytes(Address from, void* to, std::size_t size) const;
   void write_bytes(Address to, const void* from, std::size_t size) const;
   template <class T>

@@ -7,6 +7,7 @@
 
 #include <array>
 #include <atomic>
+#include <cstddef>
 #include <cstdint>
 
 namespace lockstep::sim::supervisor {
@@ -29,6 +30,10 @@ class Vdso {
   // Null if the host refuses shared memory. Runs are then slower, but give the same results.
   [[nodiscard]] Clock* clock() const;
   [[nodiscard]] int segment() const { return segment_; }  // for shmat()
+
+  // The segment also has room for the arguments of calls that the supervisor changes.
+  static constexpr std::size_t spare_offset = 8192, spare_size = 32 << 10;
+  [[nodiscard]] char* start() const { return reinterpret_cast<char*>(memory_); }
 
  private:
   struct Memory;

@@ -1,10 +1,8 @@
-// System calls that block, and the timeouts and signals that end them.
+// System calls that block, and the timeouts that end them.
 #include "sim/hosted/supervisor/supervisor.hpp"
 #ifdef __x86_64__
 
-#include <linux/futex.h>
 #include <sys/syscall.h>
-#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -15,83 +13,61 @@
 namespace lockstep::sim::supervisor {
 namespace {
 
-// Results of an interrupted call that only the kernel and a tracer see (linux/errno.h).
-constexpr long restart_sys = -512, restart_no_handler = -514, restart_block = -516;
-
-bool would_block(long result) {
-  return result == -EINTR || (result <= restart_sys && result >= restart_block);
-}
-
-unsigned futex_bitset(Thread& thread) {
-  const int operation = thread.int_argument(1) & FUTEX_CMD_MASK;
-  const bool given = operation == FUTEX_WAIT_BITSET || operation == FUTEX_WAKE_BITSET;
-  return given ? static_cast<unsigned>(thread.argument(5)) : FUTEX_BITSET_MATCH_ANY;
-}
-
-// Wakes up to `most` threads that wait on the waker's futex, the longest waiting first.
-long wake_futex(std::list<Thread>& threads, Thread& waker, std::size_t most) {
-  std::vector<Thread*> waiters;
-  for (Thread& other : threads) {
-    if (other.wait != Thread::Wait::futex) continue;
-    if (other.process_id != waker.process_id) {
-      // Shared memory may have another address there. A futex allows a needless wake-up.
-      if (((other.argument(1) | waker.argument(1)) & FUTEX_PRIVATE_FLAG) == 0) other.answer(0);
-    } else if (other.argument(0) == waker.argument(0) &&
-               (futex_bitset(other) & futex_bitset(waker)) != 0) {
-      waiters.push_back(&other);
-    }
-  }
-  std::sort(waiters.begin(), waiters.end(),
-            [](const Thread* a, const Thread* b) { return a->waiting_since < b->waiting_since; });
-  waiters.resize(std::min(most, waiters.size()));
-  for (Thread* waiter : waiters) waiter->answer(0);
-  return static_cast<long>(waiters.size());
-}
-
 void clear_select_arguments(Thread& thread) {
   const std::vector<std::uint64_t> empty((thread.argument(0) % (1 << 20) + 63) / 64);
   for (const int set : {1, 2, 3}) {
     if (thread.argument(set) != 0)
       thread.write_bytes(thread.argument(set), empty.data(), empty.size() * sizeof empty[0]);
   }
-  thread.write(thread.argument(4), timespec{});
 }
 
 }  // namespace
 
-void Supervisor::futex(Thread& thread) {
-  const int flags = thread.int_argument(1), operation = flags & FUTEX_CMD_MASK;
-  switch (operation) {
-    case FUTEX_WAIT:
-    case FUTEX_WAIT_BITSET: {
-      if (thread.read<int>(thread.argument(0)) != thread.int_argument(2))
-        return thread.answer(-EAGAIN);
-      if (thread.argument(3) == 0) return suspend(thread, Wait::futex, std::nullopt);
-      const clockid_t clock = (flags & FUTEX_CLOCK_REALTIME) ? CLOCK_REALTIME : CLOCK_MONOTONIC;
-      const auto timeout = thread.read<timespec>(thread.argument(3));
-      return suspend(thread, Wait::futex, deadline_of(timeout, clock, operation != FUTEX_WAIT));
-    }
-    case FUTEX_WAKE:
-    case FUTEX_WAKE_BITSET: return thread.answer(wake_futex(threads_, thread, thread.argument(2)));
-    case FUTEX_REQUEUE:
-    case FUTEX_CMP_REQUEUE: return thread.answer(wake_futex(threads_, thread, threads_.size()));
-    default: return thread.answer(-ENOSYS);
+bool Call::would_block(long result) {
+  return result == -EINTR || (result <= restart_sys && result >= restart_block);
+}
+
+short direction_of(long call) {
+  switch (call) {
+    case SYS_read:
+    case SYS_readv:
+    case SYS_recvfrom:
+    case SYS_recvmsg:
+    case SYS_recvmmsg:
+    case SYS_accept:
+    case SYS_accept4: return POLLIN;
+    case SYS_write:
+    case SYS_writev:
+    case SYS_sendto:
+    case SYS_sendmsg:
+    case SYS_sendmmsg:
+    case SYS_sendfile: return POLLOUT;
+    default: return 0;
   }
+}
+
+std::vector<iovec> read_pieces(const Thread& thread, Address from, std::size_t count) {
+  if (count > IOV_MAX) throw BadArgument();
+  std::vector<iovec> pieces(count);
+  thread.read_bytes(from, pieces.data(), count * sizeof(iovec));
+  return pieces;
 }
 
 void Supervisor::read(Thread& thread) {
   const struct stat file = file_of(thread, thread.int_argument(0));
-  const bool is_random = file.st_rdev == makedev(1, 8) || file.st_rdev == makedev(1, 9);
-  if (S_ISCHR(file.st_mode) && is_random)
+  if (is_random_device(file))
     return thread.answer(fill_randomly(thread, thread.argument(1), thread.argument(2)));
   // Some kernels call an eventfd a regular file, but its size is 0.
   const bool cannot_block = streams_.is_input(file) ? streams_.has_unread_input()
                                                     : S_ISREG(file.st_mode) && file.st_size > 0;
+  thread.passed = cannot_block && is_server_;
   if (cannot_block) return;
   thread.read_deferred = thread.int_argument(0) == STDIN_FILENO &&
                          is_original_stream(STDIN_FILENO) && thread.int_argument(2) > 0 &&
                          streams_.input_blocks();
-  finish_or_wait(thread, thread.read_deferred ? restart_sys : attempt(thread));
+  const long result = thread.read_deferred ? restart_sys : attempt(thread);
+  if (has_signalfd_) translate_signal_records(thread, result);
+  finish_or_wait(thread, result);
   if (thread.wait == Wait::kernel && streams_.is_input(file)) thread.wait = Wait::input;
 }
 
@@ -100,7 +76,7 @@ void Supervisor::write(Thread& thread) {
   if (!leave_write_to_kernel(thread)) {
     if (std::exchange(undrained_, 0) > 0) streams_.drain(step_);
     const std::size_t output_before = step_.output.size();
-    if (!write_directly(thread)) write_in_kernel(thread);
+    if (!write_directly(thread)) transfer_in_kernel(thread);
     has_output = step_.output.size() > output_before;
   }
   if (has_output) {
@@ -116,7 +92,7 @@ void Supervisor::write(Thread& thread) {
 bool Supervisor::leave_write_to_kernel(Thread& thread) {
   const int stream = thread.int_argument(0);
   const std::size_t size = thread.argument(2);
-  if (thread.call.call() != SYS_write || thread.retrying || stream == STDIN_FILENO ||
+  if (is_server_ || thread.call.call() != SYS_write || thread.retrying || stream == STDIN_FILENO ||
       !is_original_stream(stream) || size == 0 || size > PIPE_BUF - undrained_)
     return false;
   if (preempts_after_call_ || thread.polling + cost_of_write >= pause_at ||
@@ -140,23 +116,62 @@ bool Supervisor::write_directly(Thread& thread) {
   return true;
 }
 
-// An interrupted write may be partial. Not every program expects that, so the rest follows here.
-void Supervisor::write_in_kernel(Thread& thread) {
-  if (thread.written > 0) {
-    Registers rest = thread.call;
-    rest.argument(1) += thread.written;
-    rest.argument(2) -= thread.written;
-    thread.set(rest);
-  }
+// An interrupted write, or a read with MSG_WAITALL, may be partial. Not every program expects that,
+// so the rest follows here.
+void Supervisor::transfer_in_kernel(Thread& thread) {
+  std::size_t size = 0;
+  const Registers rest = rest_of_transfer(thread, size);
+  if (thread.written > 0) thread.set(rest);
   long result = attempt(thread);
-  const bool progress = streams_.drain(step_) || result > 0;
-  if (thread.call.call() == SYS_write && result > 0) {
+  const bool may_be_ours =
+      !is_server_ || streams_.destination(file_of(thread, thread.int_argument(0)), step_);
+  const bool progress = (may_be_ours && streams_.drain(step_)) || result > 0;
+  if (size > 0 && result > 0) {
     thread.written += static_cast<std::size_t>(result);
-    if (thread.written < thread.argument(2)) result = restart_sys;
+    if (thread.written < size) result = restart_sys;
   }
-  if (thread.written > 0 && !would_block(result)) result = static_cast<long>(thread.written);
+  if (thread.written > 0 && !Call::would_block(result)) result = static_cast<long>(thread.written);
   finish_or_wait(thread, result);
   if (thread.written > 0) thread.interrupted = static_cast<long>(thread.written);
+  if (progress) ++changes_;
+}
+
+// Returns the call without the bytes of earlier attempts. Sets `size` to that of the whole
+// transfer, unless the call may stay partial.
+Registers Supervisor::rest_of_transfer(Thread& thread, std::size_t& size) {
+  Registers rest = thread.call;
+  const bool is_message = rest.call() == SYS_sendmsg;
+  if (!is_message && rest.call() != SYS_writev) {
+    size = thread.argument(2);
+    rest.argument(1) += thread.written;
+    rest.argument(2) -= thread.written;
+    return rest;
+  }
+  if (thread.group->vdso == 0 || (!is_server_ && is_original_stream(thread.int_argument(0))))
+    return rest;
+  auto message = is_message ? thread.read<msghdr>(thread.argument(1)) : msghdr{};
+  std::vector<iovec> pieces =
+      is_message
+          ? read_pieces(thread, reinterpret_cast<Address>(message.msg_iov), message.msg_iovlen)
+          : read_pieces(thread, thread.argument(1), thread.argument(2));
+  for (iovec& piece : pieces) {
+    const std::size_t done =
+        std::min(piece.iov_len, thread.written - std::min(thread.written, size));
+    size += piece.iov_len;
+    piece = {static_cast<char*>(piece.iov_base) + done, piece.iov_len - done};
+  }
+  rest.argument(1) = lend(thread, pieces.data(), pieces.size() * sizeof(iovec));
+  if (!is_message) return rest;
+  message.msg_iov = reinterpret_cast<iovec*>(rest.argument(1));
+  message.msg_controllen = 0;  // it went with the first byte
+  rest.argument(1) = lend(thread, &message, sizeof message);
+  return rest;
+}
+
+void Supervisor::splice(Thread& thread) {
+  const long result = attempt_as(thread, thread.call);
+  const bool progress = streams_.drain(step_) || result > 0;
+  finish_or_wait(thread, result);
   if (progress) ++changes_;
 }
 
@@ -173,45 +188,71 @@ void Supervisor::poll(Thread& thread, int timeout_argument) {
     if (const int count = static_cast<int>(timeout); count >= 0)
       deadline = clock_ + milliseconds(count);
   } else if (timeout != 0) {
-    deadline =
-        clock_ + duration_of(number == SYS_select ? timespec_of(thread.read<timeval>(timeout))
-                                                  : thread.read<timespec>(timeout));
+    const timespec time = number == SYS_select ? timespec_of(thread.read<timeval>(timeout))
+                                               : checked(thread.read<timespec>(timeout));
+    if (time.tv_sec < 0 || time.tv_nsec < 0) throw BadArgument();
+    deadline = clock_ + duration_of(time);
   }
   Registers endless = thread.call;
   endless.argument(timeout_argument) = in_milliseconds ? ~Address{0} : 0;
   thread.set(endless);
-  finish_or_wait(thread, attempt(thread), deadline);
+  const long result = attempt(thread);
+  thread.deadline = deadline;
+  if (!Call::would_block(result)) store_time_left(thread);
+  if (number == SYS_rt_sigtimedwait && result > 0 && thread.argument(1) != 0) {
+    auto signal = thread.read<siginfo_t>(thread.argument(1));
+    translate_sender(signal);
+    thread.write(thread.argument(1), signal);
+  }
+  finish_or_wait(thread, result, deadline);
   const bool is_epoll =
       number == SYS_epoll_wait || number == SYS_epoll_pwait || number == SYS_epoll_pwait2;
   // After one needless attempt, more are likely.
-  if (is_epoll && thread.retrying && thread.wait == Wait::kernel) watch_epoll(thread);
+  if (is_epoll && !is_server_ && thread.retrying && thread.wait == Wait::kernel)
+    watch_epoll(thread);
 }
 
-void Supervisor::wait_for_child(Thread& thread) {
-  const bool is_waitid = thread.call.call() == SYS_waitid;
-  const long result = attempt_with_real_ids(thread, {is_waitid ? 1 : 0});
-  if (is_waitid && result == 0 && thread.argument(2) != 0) {
-    auto child = thread.read<siginfo_t>(thread.argument(2));
-    if (child.si_pid != 0) child.si_pid = virtual_id(child.si_pid);
-    thread.write(thread.argument(2), child);
+// Three calls replace their timeout with the time that is left.
+void Supervisor::store_time_left(Thread& thread) const {
+  if (!thread.deadline) return;
+  const timespec left = timespec_of(std::max(*thread.deadline - clock_, Duration()));
+  try {
+    if (thread.call.call() == SYS_select) thread.write(thread.argument(4), timeval_of(left));
+    if (thread.call.call() == SYS_pselect6) thread.write(thread.argument(4), left);
+    if (thread.call.call() == SYS_ppoll) thread.write(thread.argument(2), left);
+  } catch (const BadAddress&) {
+    return;  // the kernel also accepts a timeout in read-only memory
   }
-  finish_or_wait(thread, result > 0 ? virtual_id(static_cast<pid_t>(result)) : result);
+}
+
+// From SO_RCVTIMEO or SO_SNDTIMEO.
+std::optional<Instant> Supervisor::socket_deadline(Thread& thread) {
+  const short direction = direction_of(thread.call.call());
+  if (direction == 0 || !S_ISSOCK(file_of(thread, thread.int_argument(0)).st_mode)) return {};
+  if (thread.retrying) return thread.deadline;
+  const int option = direction == POLLIN ? SO_RCVTIMEO : SO_SNDTIMEO;
+  const Duration timeout = duration_of(timespec_of(socket_option<timeval>(thread, option)));
+  return timeout > Duration() ? std::optional(clock_ + timeout) : std::nullopt;
 }
 
 void Supervisor::finish_or_wait(Thread& thread, long result, std::optional<Instant> deadline) {
-  if (result == -EAGAIN || would_block(result)) polled_ = true;
+  if (result == -EAGAIN || Call::would_block(result)) polled_ = true;
   if (result == -EAGAIN) thread.polling += cost_of_poll;
-  if (!would_block(result)) return thread.answer(result);
+  if (!Call::would_block(result)) return thread.answer(result);
   thread.interrupted = result == restart_block ? restart_no_handler : result;
-  suspend(thread, Wait::kernel, deadline);
+  suspend(thread, Wait::kernel, deadline ? deadline : socket_deadline(thread));
 }
 
 void Supervisor::time_out(Thread& thread) {
   const bool in_call = !thread.is_held_back();
   thread.wait = Wait::none;
   if (!in_call) return;
+  if (direction_of(thread.call.call()) != 0)
+    return thread.answer(thread.written > 0 ? static_cast<long>(thread.written) : -EAGAIN);
+  store_time_left(thread);
   switch (thread.call.call()) {
     case SYS_futex: return thread.answer(-ETIMEDOUT);
+    case SYS_semtimedop:
     case SYS_rt_sigtimedwait: return thread.answer(-EAGAIN);
     case SYS_select:
     case SYS_pselect6: try { clear_select_arguments(thread);
@@ -220,64 +261,6 @@ void Supervisor::time_out(Thread& thread) {
       }
   }
   thread.answer(0);
-}
-
-void Supervisor::send_signal(Thread& thread) {
-  const bool two_ids = thread.call.call() == SYS_tgkill;
-  const long result =
-      two_ids ? attempt_with_real_ids(thread, {0, 1}) : attempt_with_real_ids(thread, {0});
-  thread.answer(result);
-  signals_pending_ = true;
-  if (result != 0 || thread.int_argument(two_ids ? 2 : 1) != SIGKILL) return;
-  // This signal alone acts on stopped threads.
-  const pid_t target = real_id(thread.int_argument(0));
-  for (const Thread& other : threads_) {
-    if (other.is_alive() && (other.id == target || getpgid(other.id) == -target))
-      reap_process(other.process_id);
-  }
-}
-
-// Ends the wait of one thread that has a signal to handle. Returns whether there was one.
-bool Supervisor::wake_for_signal() {
-  signals_pending_ = false;
-  for (Thread& thread : threads_) {
-    if (!thread.is_alive()) continue;
-    const PendingSignals signals = thread.pending_signals();
-    if (signals.pending != 0) signals_pending_ = true;
-    if ((signals.pending & ~signals.blocked) == 0 || thread.wait == Wait::vfork) continue;
-    if (std::exchange(thread.read_deferred, false)) {
-      thread.set(thread.call.returning(0));
-      try {
-        attempt(thread);  // moves on to the end of the call, without reading
-      } catch (const ThreadDied&) {
-        reap_process(thread.process_id);
-        return true;
-      }
-    }
-    if (thread.wait == Wait::kernel || thread.wait == Wait::input) {
-      Registers interrupted = thread.call;  // the kernel restarts the call if the handler asks
-      interrupted.rax = static_cast<Address>(thread.interrupted);
-      thread.set(interrupted);
-    } else if (!thread.is_held_back()) {
-      thread.answer(thread.wait == Wait::sleep ? interrupt_sleep(thread) : -EINTR);
-    }
-    thread.wait = Wait::none;
-    thread.interrupt();  // makes the kernel look at the signals of the whole process
-    return true;
-  }
-  return false;
-}
-
-// Stores the remaining time, and returns the result of the call.
-long Supervisor::interrupt_sleep(Thread& thread) const {
-  const bool has_flags = thread.call.call() == SYS_clock_nanosleep;
-  if (has_flags && (thread.argument(1) & TIMER_ABSTIME) != 0) return -EINTR;
-  try {
-    thread.write(thread.argument(has_flags ? 3 : 1), timespec_of(*thread.deadline - clock_));
-  } catch (const BadAddress&) {
-    return -EFAULT;
-  }
-  return -EINTR;
 }
 
 }  // namespace lockstep::sim::supervisor
