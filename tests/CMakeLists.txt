@@ -199,6 +199,7 @@ simulator_test(python.package default python/package_test.py BUILDS programs PAC
 simulator_test(python.interpreter default python/interpreter_test.py)
 simulator_test(python.imports default python/imports_test.py)
 lockstep_test(python.types default PACKAGES lint RUN python/types_test.py)
+simulator_test(programs.run default programs/run_test.py)
 simulator_test(maelstrom.options default maelstrom/options_test.py)
 simulator_test(maelstrom.supervisor default maelstrom/supervisor_test.py)
 simulator_test(programs.clients default programs/clients_test.py)

@@ -42,7 +42,7 @@ export extern false float for friend goto if inline int long mutable namespace n
 not_eq nullptr operator or or_eq private protected public register requires return short signed
 sizeof static struct switch template this throw true try typedef typeid typename union unsigned
 using virtual void volatile wchar_t while xor xor_eq main std linux unix""".split())
-NAMESPACES = {"author", "child", "hosted", "maelstrom", "net", "real", "serve"}
+NAMESPACES = {"author", "child", "hosted", "maelstrom", "net", "programs", "real", "serve"}
 
 
 class Refused(Exception):

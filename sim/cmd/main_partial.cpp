@@ -9,6 +9,7 @@
 #include "sim/cmd/command_needs.hpp"
 #include "sim/hosted/child/program.hpp"
 #include "sim/hosted/maelstrom/protocol.hpp"
+#include "sim/hosted/programs/protocol.hpp"
 #include "sim/program/run/start.hpp"
 #include "sim/world/registry.hpp"
 #include "support/allocator/small_blocks.hpp"
@@ -19,6 +20,9 @@ namespace lockstep::child {
 }
 namespace lockstep::sim::maelstrom {
 [[gnu::weak]] Protocol maelstrom_protocol();
+}
+namespace lockstep::sim::programs {
+[[gnu::weak]] Protocol programs_protocol();
 }
 namespace lockstep::sim {
 [[gnu::weak]] Word fuzz_word();
@@ -48,6 +52,8 @@ int partial_program(int argc, char** argv) {
   Protocol absent;
   absent.format.name = "maelstrom";
   add_built_in(maelstrom::maelstrom_protocol != nullptr ? maelstrom::maelstrom_protocol() : absent);
+  absent.format.name = "programs";
+  add_built_in(programs::programs_protocol != nullptr ? programs::programs_protocol() : absent);
   // Without ./lockstep, nothing would bring the other program up to date.
   if (std::getenv("_LOCKSTEP_SET_UP") != nullptr) {
     std::vector<std::string> words(argv + 1, argv + argc);

@@ -9,6 +9,7 @@
 
 #include "sim/cmd/registration.hpp"
 #include "sim/hosted/maelstrom/protocol.hpp"
+#include "sim/hosted/programs/protocol.hpp"
 #include "sim/program/bench/words.hpp"
 #include "sim/program/common/version.hpp"
 #include "sim/program/run/start.hpp"
@@ -41,6 +42,7 @@ int program(int argc, char** argv, std::vector<Protocol> more) {
   }
   lockstep_register_protocols();
   add_built_in(maelstrom::maelstrom_protocol());
+  add_built_in(programs::programs_protocol());
   return start_program(argc, argv, all_subcommands, std::move(more));
 }
 

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "sim/scenario/format_lookup.hpp"
+#include "sim/scenario/program_files.hpp"
 #include "sim/scenario/read_files.hpp"
 
 namespace lockstep::sim {
@@ -46,7 +47,15 @@ Document inherited(const Document& base, const std::string& heir) {
   }
   Marks marks = base.marks();
   mark_file(marks, std::make_shared<const std::string>(base.name()));
-  return {heir, std::move(json), std::move(marks)};
+  Document document(heir, std::move(json), std::move(marks));
+  // Whole programs go on to find the files beside `base`.
+  if (std::filesystem::path(base.name()).parent_path() !=
+      std::filesystem::path(heir).parent_path()) {
+    const Json moved = with_files_from(document.json(), base.name());
+    if (moved != document.json())
+      document.set("config.files_from", moved["config"]["files_from"].dump());
+  }
+  return document;
 }
 
 Document extended_chain(Document document, int length) {

@@ -4,6 +4,7 @@
 
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/formats.hpp"
+#include "sim/scenario/program_files.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/suggest.hpp"
 
@@ -31,7 +32,8 @@ std::string why_not_ignorable(const ProtocolFormat& format, const std::string& r
     return format.name + " has no rule " + in_quotes(rule) + "; " + suggestion(rule, format.rules);
   const bool ends_run = rule == "internal check" || rule == "machine failure" ||
                         rule == "message storm" || rule == "malformed reply" ||
-                        format.name == "maelstrom";
+                        format.name == "maelstrom" ||
+                        (runs_programs(format) && (rule == "server stuck" || rule == "restart"));
   if (!ends_run) return {};
   return in_quotes(rule) + " cannot be ignored, because its violation ends the run; leave it out";
 }

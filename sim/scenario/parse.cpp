@@ -8,14 +8,17 @@
 #include "sim/scenario/capacities.hpp"
 #include "sim/scenario/capacities.hpp"
 #include "sim/scenario/claims/parse.hpp"
+#include "sim/scenario/client_words.hpp"
 #include "sim/scenario/edits.hpp"
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/extends.hpp"
 #include "sim/scenario/format_lookup.hpp"
+#include "sim/scenario/fuzz_limits.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parse_twins_sweep.hpp"
 #include "sim/scenario/parser_tables.hpp"
 #include "sim/scenario/processors.hpp"
+#include "sim/scenario/program_files.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/scenario/shared_values.hpp"
@@ -101,7 +104,7 @@ Scenario read_resolved(const ParserTables& tables, const Document& document) {
   const Value version = top.need("format");
   if (version.integer(0, std::numeric_limits<std::uint32_t>::max()) != 1)
     version.fail("format " + version.json().dump() + " is not known; write 1");
-  const ProtocolFormat& format = read_protocol(tables, top);
+  const ProtocolFormat& format = with_client_words(read_protocol(tables, top), top);
   scenario.protocol = format.name;
   scenario.format = &format;
   scenario.title = top.need("title").string();
@@ -134,6 +137,7 @@ Scenario read_resolved(const ParserTables& tables, const Document& document) {
   scenario.sweep.twins = read_twins_sweep(top.object("sweep"), context);
   scenario.exploration = read_exploration(top, scenario, context);
   read_edits(top, context, scenario);
+  if (runs_programs(format)) (void)read_fuzz_limits(top.object("fuzz"), scenario.nodes);
   (void)top.take("values");  // they are put in by now, but suggested for a misspelt key
   for (const char* key : {"extends", "without"}) {
     if (const auto left = top.take(key))
@@ -141,6 +145,7 @@ Scenario read_resolved(const ParserTables& tables, const Document& document) {
   }
   top.finish();
   scenario.resolved = write_json(document.json(), 2);
+  if (runs_programs(format)) programs_table.check(top.value(), scenario);
   return scenario;
 }
 

@@ -3,6 +3,7 @@
 #include <sstream>
 
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/program_files.hpp"
 #include "sim/scenario/suggest.hpp"
 #include "sim/scenario/units.hpp"
 
@@ -31,17 +32,37 @@ void require_message(const std::string& kind, const Value& place, const Protocol
                suggestion(kind, known));
 }
 
+// Whole programs report their own events as kinds of messages. Returns false for other events.
+static bool translate_event_of_programs(const std::string& text, std::vector<std::string>& said) {
+  std::string kind;
+  if (said.size() > 2 && said[1] == "logs") {
+    const std::size_t start = text.find_first_not_of(' ', text.find("logs") + 4);
+    kind = std::string(log_trigger_prefix) + text.substr(start);
+  } else if (said.size() == 2) {
+    kind = said[1] == "syncs"     ? "sync"
+           : said[1] == "synced"  ? "synced"
+           : said[1] == "replies" ? "reply"
+                                  : "";
+  }
+  if (!kind.empty()) said = {said[0], "sends", kind};
+  return !kind.empty();
+}
+
 Trigger read_trigger(const Value& value, const ParseContext& context) {
   using enum Trigger::Kind;
   const std::vector<std::string> verbs{"becomes", "sends", "receives", "commits", "starts"};
   Trigger trigger;
   trigger.text = value.string();
-  const std::vector<std::string> said = words_of(trigger.text);
+  std::vector<std::string> said = words_of(trigger.text);
+  const bool has_programs = runs_programs(context.format);
+  const bool is_of_programs = has_programs && translate_event_of_programs(trigger.text, said);
   const auto verb = said.size() < 2 ? verbs.end() : std::find(verbs.begin(), verbs.end(), said[1]);
   if (verb == verbs.end() || said.size() != (*verb == "starts" ? 2U : 3U))
     value.fail(in_quotes(trigger.text) +
                " is not an event; write a node, a role or 'any', then 'becomes ROLE', 'sends "
-               "MESSAGE', 'receives MESSAGE', 'commits INDEX' or 'starts'");
+               "MESSAGE', 'receives MESSAGE', " +
+               (has_programs ? "'syncs', 'synced', 'replies', 'logs TEXT'" : "'commits INDEX'") +
+               " or 'starts'");
   trigger.kind = static_cast<Trigger::Kind>(verb - verbs.begin());
   trigger.word = said.back();
   if (is_digit(said[0].back())) {
@@ -51,7 +72,7 @@ Trigger read_trigger(const Value& value, const ParseContext& context) {
     trigger.role = said[0];
   }
   if (trigger.kind == becomes) require_role(trigger.word, value, context.format);
-  if (trigger.kind == sends || trigger.kind == receives)
+  if ((trigger.kind == sends || trigger.kind == receives) && !is_of_programs)
     require_message(trigger.word, value, context.format);
   if (trigger.kind != commits) return trigger;
   const char* const end = trigger.word.data() + trigger.word.size();

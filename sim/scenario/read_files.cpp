@@ -1,6 +1,7 @@
 #include "sim/scenario/read_files.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -14,6 +15,7 @@
 #include "sim/scenario/packed_text.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/scenario/parser_tables.hpp"
+#include "sim/scenario/program_files.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -29,15 +31,6 @@ fs::path installed_scenarios() {
 bool stays_below(const fs::path& name) {
   return name.is_relative() && !name.empty() &&
          std::find(name.begin(), name.end(), "..") == name.end();
-}
-
-// The name of a copy follows from the name that the scenario gives, so that it is found by that.
-std::string name_of_copy(const std::string& written) {
-  const fs::path name = fs::path(written).lexically_normal();
-  if (stays_below(name)) return name.generic_string();
-  Digest digest;
-  digest.bytes(written);
-  return fmt::format("{:016x}-{}", digest.value(), name.filename().string());
 }
 
 std::optional<std::string> content_of(const fs::path& path) {
@@ -110,6 +103,15 @@ void keep_program(const ParserTables& tables, std::vector<ReadFile>& files, cons
 
 }  // namespace
 
+// The name of a copy follows from the name that the scenario gives, so that it is found by that.
+std::string name_of_copy(const std::string& written) {
+  const fs::path name = fs::path(written).lexically_normal();
+  if (stays_below(name)) return name.generic_string();
+  Digest digest;
+  digest.bytes(written);
+  return fmt::format("{:016x}-{}", digest.value(), name.filename().string());
+}
+
 Json::json_pointer pointer_to(std::string dotted) {
   std::replace(dotted.begin(), dotted.end(), '.', '/');
   return Json::json_pointer("/" + dotted);
@@ -158,8 +160,11 @@ std::string find_file(const Value& name) {
 
 std::vector<NamedFile> files_named_by(const ParserTables& tables, const Scenario& scenario) {
   std::vector<NamedFile> files;
-  const auto add = [&](const std::string& text) {
-    const Json json = Json::parse(text);
+  const auto note = [&](const NamedFile& file) {
+    if (std::find(files.begin(), files.end(), file) == files.end()) files.push_back(file);
+  };
+  const auto add = [&](const Scenario& point) {
+    const Json json = Json::parse(point.resolved);
     for (const char* key : keys_of_files) {
       const auto written = name_at(json, key);
       if (!written) continue;
@@ -168,14 +173,15 @@ std::vector<NamedFile> files_named_by(const ParserTables& tables, const Scenario
         throw ScenarioError(scenario.file, {}, key,
                             "the file " + in_quotes(*written) + " is not there any more");
       }
-      const NamedFile file{key, *written, *found};
-      if (std::find(files.begin(), files.end(), file) == files.end()) files.push_back(file);
+      note({key, *written, *found});
     }
+    if (point.format == nullptr || !runs_programs(*point.format)) return;
+    for (const NamedFile& file : programs_table.files(point)) note(file);
   };
-  add(scenario.resolved);
+  add(scenario);
   if (scenario.sweep.axes.empty()) return files;
   for (const Overrides& point : sweep_points(scenario.sweep))
-    add(scenario_at(tables, scenario, point).resolved);
+    add(scenario_at(tables, scenario, point));
   return files;
 }
 
@@ -197,7 +203,8 @@ std::vector<ReadFile> files_read_by(const ParserTables& tables, const Scenario& 
     } else if (named.key == "protocol") {
       keep_program(tables, files, name, std::move(*content), named.path);
     } else {
-      keep(files, {std::move(name), std::move(*content)});
+      const bool may_run = named.key == "config.files" && access(named.path.c_str(), X_OK) == 0;
+      keep(files, {std::move(name), std::move(*content), may_run});
     }
   }
   return files;

@@ -39,6 +39,7 @@ def write_inputs(full, folder):
              "cases": raft | {"sweep": {"protocol": {"bully": {}}}},
              "nested": raft | {"sweep": {"kind": {"other": {"protocol": "bully"}}}},
              "schedule": raft | {"schedule": []}, "maelstrom": raft | {"protocol": "maelstrom"},
+             "programs": raft | {"protocol": "programs"},
              "suite/a": {"extends": "../bully.json"}, "suite/results/b": raft}
     (folder / "suite/results").mkdir(parents=True)
     (folder / "journal").mkdir()
@@ -74,6 +75,8 @@ def check_set_up(checks, full, folder):
             ("-run", "run /dev/stdin", 0, ["lockstep"]),
             ("-run", "run schedule.json", 70, ["lockstep-engine-raft"]),
             ("-run", "run maelstrom.json", 70, ["lockstep-engine"]),
+            ("-run", "run programs.json", 70, ["lockstep-run-programs"]),
+            ("-fuzz", "fuzz programs.json", 70, ["lockstep-fuzz-programs"]),
             ("-run", "run bully.json --on=processes", 70, ["lockstep-engine-bully"]),
             ("-fuzz", "fuzz ring.py --seeds 1..2 --no-write", 0, []),
             ("-fuzz", "fuzz pbft", 70, ["lockstep-fuzz-pbft"]),

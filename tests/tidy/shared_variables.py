@@ -24,8 +24,10 @@ KNOWN = {
         ("sim/hosted/child/native/module.cpp", "functions"), ("sim/hosted/child/native/module.cpp", "definition")],
     "is a table of protocols or of their names, which is filled before a run starts": [
         ("sim/world/registry.cpp", "all"), ("sim/world/registry.cpp", "names"),
+        ("sim/scenario/program_files.hpp", "programs_table"),
         ("sim/world/registry.cpp", "programs_forbidden"), ("sim/world/random_faults/kinds.cpp", "unknown"),
-        ("sim/world/registry.cpp", "linked_table"), ("sim/hosted/author/main.cpp", "all")],
+        ("sim/world/registry.cpp", "linked_table"), ("sim/hosted/author/main.cpp", "all"),
+        ("sim/scenario/client_words.cpp", "known")],
     "starts SimGrid, which has one engine for each process": [
         ("sim/program/run/load_simgrid.cpp", "module"),
         *(("sim/world/fabric/simgrid_platform.cpp", name) for name in ("arguments", "instance", "pointers", "count"))],

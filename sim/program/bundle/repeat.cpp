@@ -31,11 +31,14 @@ struct Repeated {
   std::string text;
 };
 
-bool tests_maelstrom_program(const Scenario& scenario) {
-  if (scenario.protocol == "maelstrom") return true;
+bool tests_unmodified_program(const Scenario& scenario) {
+  const auto does = [](const Scenario& one) {
+    return one.protocol == "maelstrom" || one.protocol == "programs";
+  };
+  if (does(scenario)) return true;
   if (scenario.sweep.axes.empty()) return false;
   for (const Overrides& point : sweep_points(scenario.sweep)) {
-    if (scenario_at(scenario, point).protocol == "maelstrom") return true;
+    if (does(scenario_at(scenario, point))) return true;
   }
   return false;
 }
@@ -47,7 +50,7 @@ std::string obstacle_to(const fs::path& folder, const Json& manifest) {
     const Scenario scenario = kept_scenario(folder, manifest);
     require_own_inputs(folder, scenario);
     // A journal has a scenario of its own, which may name a program too.
-    if (tests_maelstrom_program(scenario) ||
+    if (tests_unmodified_program(scenario) ||
         !journals_named(std::vector<std::string>{folder.string()}).empty())
       return "a replay could execute a program that this result names; if you trust the sender, "
              "replay this folder directly";

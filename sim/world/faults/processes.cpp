@@ -2,8 +2,10 @@
 #include "sim/world/faults/processes.hpp"
 
 #include "sim/scenario/parse_targets.hpp"
+#include "sim/scenario/program_files.hpp"
 #include "sim/world/faults/conditions.hpp"
 #include "sim/world/faults/connected.hpp"
+#include "sim/world/faults/killed.hpp"
 #include "sim/world/random_faults/stage.hpp"
 #include "sim/world/registry.hpp"
 
@@ -22,12 +24,19 @@ constexpr Condition paused{
 void restart(FaultInjector& faults, const EndpointSet& who) {
   EndpointSet hit;
   for (const auto node : who) {
-    if (faults.is_node(node) && !faults.world().is_up(node)) hit.push_back(node);
+    if (faults.is_node(node) && (!faults.world().is_up(node) || faults.is(node, condition::killed)))
+      hit.push_back(node);
   }
   if (hit.empty()) return;
   faults.saw("restarted");
   faults.tell("restart", "restarted " + faults.names({hit}), hit);
-  for (const auto node : hit) faults.world().restart(node);
+  for (const auto node : hit) {
+    if (faults.is(node, condition::killed)) {
+      faults.relieve(node, condition::killed);
+    } else {
+      faults.world().restart(node);
+    }
+  }
 }
 
 void resume(FaultInjector& faults, const EndpointSet& who) {
@@ -76,6 +85,21 @@ FaultAction read_crash(const Value& value, const ParseContext& context) {
   return crash;
 }
 
+Hold kill_processes(const Fault&, FaultInjector& faults, const std::vector<EndpointSet>& who) {
+  Hold hold{.condition = &condition::killed};
+  for (const auto node : who[0]) {
+    if (!faults.world().is_up(node)) continue;
+    faults.relieve(node, paused);
+    faults.put(node, condition::killed);
+    faults.world().order(node, std::string(kill_verb));
+    hold.who.push_back(node);
+  }
+  if (hold.who.empty()) return hold;
+  faults.saw("killed");
+  faults.tell("kill", "killed " + faults.names({hold.who}), hold.who);
+  return hold;
+}
+
 // Of the write under way a part is there, or nothing.
 Json draw_crash(Dice& dice, const Stage& stage) {
   Json crash = draw_bare_crash(dice, stage);
@@ -109,6 +133,7 @@ EndpointSet crash(FaultInjector& faults, const EndpointSet& who, bool torn) {
     if (faults.world().crash(node, torn)) faults.saw("records_lost");
     faults.put(node, condition::down);
     faults.forget(node, paused);
+    faults.forget(node, condition::killed);
     faults.start_as_usual(node);
   }
   if (hit.empty()) return hit;
@@ -159,6 +184,31 @@ constinit const FaultSpec Crash::spec{
         [](const Json& drawn) {
           return drawn.is_object() && drawn.contains("again") ? Lasts::must : Lasts::may;
         }};
+
+constinit const Condition condition::killed{
+    .name = "killed",
+    .undo = [](FaultInjector& faults, std::uint32_t node) { faults.world().order(node, "start"); },
+    .heals = false,
+    .loses = true,
+    .slows = false};
+
+constinit const FaultSpec kill_spec{
+    .key = "kill",
+    .read = [](const Value& value, const ParseContext& context) -> FaultAction {
+      return Tell{read_nodes(value, context), std::string(kill_verb)};
+    },
+    .lasts = Lasts::may,
+    .needs_disk = false,
+    .strike = kill_processes,
+    .end = restart_held,
+    .takes_nodes = true,
+    .corrupts = Corrupts::nothing,
+    .story = {.noun = "the kill", .looks = Looks::like_its_deeds},
+    .aftermath = {.undone_by = Remedy::restart,
+                  .leaves = nullptr,
+                  .late = never_late,
+                  .survivable = always},
+    .draw = nullptr};
 
 constinit const FaultSpec Wipe::spec{
     .key = "wipe",

@@ -3,10 +3,14 @@
 
 #include "sim/scenario/fault_spec.hpp"
 #include "sim/scenario/faults.hpp"
+#include "sim/scenario/program_files.hpp"
+#include "sim/world/faults/killed.hpp"
 
 namespace lockstep::sim {
 
 const FaultSpec& spec_of(const FaultAction& action) {
+  if (const auto* tell = std::get_if<Tell>(&action); tell != nullptr && tell->verb == kill_verb)
+    return kill_spec;
   return std::visit(
       []<class Action>(const Action& a) -> const FaultSpec& {
         if constexpr (requires { Action::specs; }) {

@@ -1,0 +1,49 @@
+#include "sim/hosted/programs/client_seat.hpp"
+
+#include <utility>
+#include <vector>
+
+#include "sim/world/step/run_state.hpp"
+
+namespace lockstep::sim::programs {
+
+ClientSeat::ClientSeat(const Site& site, NodeId id, Clients& clients)
+    : site_(site),
+      id_(id),
+      clients_(clients),
+      computer_(site, id, program_of(*site.settings.client)) {}
+
+void ClientSeat::step(const Event<ClientAlphabet>& event, std::size_t first_final,
+                      Effects<ClientAlphabet>& effects) {
+  RunState& state = site_.run;
+  computer_.begin_step(state.now);
+  if (!client_) client_ = clients_.make(id_, *this, state.seed_for(Purpose::client, id_.value()));
+  if (const auto* received = std::get_if<Received<Message>>(&event))
+    computer_.deliver(received->from, received->message);
+  if (const auto* asked = std::get_if<Requested<Nothing>>(&event)) {
+    const HistoryOperation& operation = state.load.operation(asked->id.value());
+    site_.recorder.invoked(operation);
+    client_->invoke(state.now, operation, asked->id.value() >= first_final);
+  }
+  std::vector<HistoryOperation> ended;
+  const std::optional<Instant> due = client_->advance(state.now, ended);
+  for (auto& [to, message] : computer_.take_packets())
+    effects.emplace_back(Send<Message>{to, std::move(message)});
+  for (HistoryOperation& operation : ended) {
+    const std::size_t place = operation.id - 1;
+    site_.recorder.ended(operation);
+    state.load.operation(place) = std::move(operation);
+    effects.emplace_back(Answer<Nothing>{RequestId(place), {}});
+  }
+  if (const auto time = computer_.new_timer(due))
+    effects.emplace_back(SetTimer<MachineTimer>{MachineTimer::wake, TimerEpoch(), *time});
+}
+
+void ClientSeat::start(const Program& /*program*/) {
+  computer_.stop();
+  computer_.start(computer_.launch().commands);
+}
+
+std::string ClientSeat::telling_line() const { return computer_.log().telling_line(site_.run.now); }
+
+}  // namespace lockstep::sim::programs

@@ -1,0 +1,254 @@
+#include "sim/hosted/programs/computer.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "core/text/to_text.hpp"
+#include "sim/world/disk.hpp"
+#include "sim/world/faults/draw.hpp"
+#include "sim/world/step/run_state.hpp"
+
+namespace lockstep::sim::programs {
+namespace {
+
+// All machines of a run start with the same date in 2026.
+Duration epoch_of(const RunState& run) {
+  constexpr Duration start_of_2026 = seconds(1'767'225'600), one_year = seconds(365 * 86'400);
+  return Random(run.seed_for(Purpose::machine)).between(start_of_2026, start_of_2026 + one_year);
+}
+
+ProgramEvent event_of(NodeId node, const ConnectionEvent& event) {
+  using Kind = ProgramEvent::Kind;
+  ProgramEvent result{
+      .at = {}, .node = node, .kind = Kind::broken, .peer = event.peer, .id = event.id};
+  switch (event.kind) {
+    case ConnectionEvent::Kind::connecting:
+      result.kind = Kind::connecting;
+      result.text = fmt::format("port {}", event.port);
+      break;
+    case ConnectionEvent::Kind::connected: result.kind = Kind::connected; break;
+    case ConnectionEvent::Kind::closed: result.kind = Kind::closed; break;
+    case ConnectionEvent::Kind::refused: result.text = "refused"; break;
+    case ConnectionEvent::Kind::reset: result.text = "reset"; break;
+    case ConnectionEvent::Kind::timed_out: result.text = "timed out"; break;
+  }
+  return result;
+}
+
+}  // namespace
+
+Computer::Computer(const Site& site, NodeId id, const Program* program)
+    : site_(site),
+      id_(id),
+      settings_(is_client(id) ? NodeSettings() : site.settings.node(id)),
+      has_program_(program != nullptr),
+      disk_random_(site.run.seed_for(Purpose::disk, id.value())),
+      epoch_(epoch_of(site.run)) {
+  if (!has_program_) return;
+  launch_ = launch_of(site.scenario, site.settings, id, *program);
+  facts_.name = display_name(id);
+  facts_.stays_root = settings_.root;
+  for (const auto& [host, address] : site.settings.addresses)
+    facts_.hosts.push_back({display_name(host), address});
+  DiskSettings disk{.files = std::move(launch_.files), .epoch = epoch_};
+  if (is_client(id)) {
+    disk_ = make_disk(std::move(disk));
+  } else {
+    make_node_disk(std::move(disk));
+  }
+}
+
+void Computer::make_node_disk(DiskSettings settings) {
+  const Scenario& scenario = site_.scenario;
+  const std::uint32_t node = id_.value() - 1;
+  const auto own = scenario.servers.find(id_);
+  const Latency usual =
+      own != scenario.servers.end() && own->second.disk ? *own->second.disk : scenario.disk.latency;
+  settings.latency = [this, node, usual] {
+    const auto& slow = site_.simulator.disk_faults(node).latency;
+    return slow ? *slow : draw_latency(usual, disk_random_);
+  };
+  settings.transfer = [bandwidth = disk_bandwidth(scenario, node)](std::uint64_t bytes) {
+    return transmission_time(bytes, bandwidth);
+  };
+  settings.lies = scenario.disk.lies;
+  settings.strict_names = settings_.strict_names;
+  disk_ = make_disk(std::move(settings));
+}
+
+void Computer::connect_network() {
+  const std::uint64_t seed = site_.run.seed_for(Purpose::post, id_.value(), ++boots_);
+  if (has_program_) {
+    relay_ = Relay::make(site_.hosts, id_, seed);
+  } else {
+    transport_ = std::make_unique<Transport>(site_.hosts, id_, seed);
+  }
+  if (boots_ > 1) facts_.booted = clock_;
+}
+
+void Computer::begin_step(Instant clock) {
+  site_.recorder.begin_step();
+  clock_ = clock;
+  if (timer_ && *timer_ <= clock) timer_.reset();
+  if (!relay_ && !transport_) connect_network();
+  with_network([&](auto& network) { network.advance(clock); });
+}
+
+void Computer::deliver(NodeId from, const Message& message) {
+  site_.recorder.arrived(from, message);
+  with_network([&](auto& network) { network.deliver(from, *packet_in(message)); });
+}
+
+std::vector<std::pair<NodeId, Message>> Computer::take_packets() {
+  if (disk_) record_disk_events();
+  const std::int64_t second = site_.run.now.ns() / seconds(1).ns();
+  if (second != traffic_second_) {
+    earlier_traffic_ = second == traffic_second_ + 1 ? traffic_ : 0;
+    traffic_ = 0;
+    traffic_second_ = second;
+  }
+  std::vector<std::pair<NodeId, Message>> messages;
+  for (OutgoingPacket& out : with_network([](auto& network) { return network.take_packets(); })) {
+    if (is_client(id_) && is_client(out.to)) continue;  // the simulator has no such link
+    if (!is_client(out.to) && !out.is_repeated && !out.packet.bytes.empty()) ++traffic_;
+    messages.emplace_back(out.to,
+                          site_.recorder.sent(id_, out.to, std::move(out.packet), out.is_repeated));
+  }
+  for (const auto& event : with_network([](auto& network) { return network.take_events(); }))
+    site_.recorder.happened(event_of(id_, event));
+  return messages;
+}
+
+std::uint64_t Computer::recent_traffic() const {
+  const std::int64_t age = site_.run.now.ns() / seconds(1).ns() - traffic_second_;
+  return age == 0 ? traffic_ + earlier_traffic_ : age == 1 ? traffic_ : 0;
+}
+
+std::optional<Instant> Computer::new_timer(std::optional<Instant> due) {
+  const auto consider = [&](std::optional<Instant> time) {
+    if (time && (!due || *time < *due)) due = time;
+  };
+  consider(with_network([](auto& network) { return network.deadline(); }));
+  if (disk_) consider(disk_->next_sync_end());
+  if (process_) consider(relay_->is_woken() || disk_->is_woken() ? clock_ : program_wakes_);
+  if (!due || due == timer_) return std::nullopt;
+  return timer_ = due;
+}
+
+void Computer::start(const std::vector<Arguments>& commands) {
+  supervisor::Command command{commands.front(), disk_->real_folder(), settings_.cpu_limit,
+                              settings_.preemption};
+  command.environment = launch_.environment;
+  command.companions.assign(commands.begin() + 1, commands.end());
+  const std::uint64_t seed = site_.run.seed_for(Purpose::machine, id_.value(), ++starts_);
+  process_ = supervisor::start_in_virtual_time(command,
+                                               {seed, epoch_, relay_.get(), disk_.get(), &facts_});
+  program_wakes_ = clock_;
+  log_ = {};
+  has_logged_ready_ = has_met_disk_error_ = false;
+  for (const Arguments& words : commands)
+    record(ProgramEvent::Kind::started, fmt::format("{}", fmt::join(words, " ")));
+}
+
+void Computer::stop() {
+  if (!process_) return;
+  process_.reset();
+  relay_->program_ended();
+  record_lines(log_.finish(site_.run.now));
+}
+
+supervisor::Step Computer::run(std::string_view input) {
+  const bool is_due = program_wakes_ && *program_wakes_ <= clock_;
+  if (!process_ || (!is_due && input.empty() && !relay_->is_woken() && !disk_->is_woken()))
+    return {};
+  if (!is_client(id_)) apply_disk_faults();
+  supervisor::Step step = process_->step(clock_, input);
+  program_wakes_ = step.wake;
+  record_disk_events();
+  if (!is_client(id_))
+    record_lines(log_.add(site_.run.now, ProgramLog::Stream::output, step.output));
+  record_lines(log_.add(site_.run.now, ProgramLog::Stream::errors, step.errors));
+  for (const std::string& predicate : step.unmodelled) site_.recorder.unmodelled(id_, predicate);
+  if (!step.repeatable && step.unmodelled.empty())
+    site_.recorder.unmodelled(id_,
+                              "has a thread that spins, which may keep the run from repeating");
+  if (step.state != supervisor::Step::State::running) {
+    stop();
+    record(ProgramEvent::Kind::exited, step.reason);
+  }
+  return step;
+}
+
+void Computer::apply_disk_faults() {
+  const DiskFaults& faults = site_.simulator.disk_faults(id_.value() - 1);
+  disk_->set_full(faults.full);
+  // A server may also give up because statfs() shows no space.
+  has_met_disk_error_ = has_met_disk_error_ || faults.full;
+  if (std::exchange(is_sync_doomed_, faults.fails) != faults.fails)
+    disk_->set_failing(faults.fails);
+  if (faults.stalls && disk_->is_syncing()) site_.run.witnesses.insert("disk_stalled");
+}
+
+void Computer::record_disk_events() {
+  using Kind = ProgramEvent::Kind;
+  for (DiskEvent& event : disk_->take_events(clock_)) {
+    switch (event.kind) {
+      case DiskEvent::Kind::sync_began:
+        record(Kind::sync_began, std::move(event.path), event.sync);
+        break;
+      case DiskEvent::Kind::sync_ended: record(Kind::sync_ended, {}, event.sync); break;
+      case DiskEvent::Kind::sync_failed:
+        record(Kind::sync_ended, "input/output error", event.sync);
+        site_.run.witnesses.insert("sync_failed");
+        site_.simulator.disk_faults(id_.value() - 1).fails = is_sync_doomed_ = false;
+        has_met_disk_error_ = true;
+        break;
+      case DiskEvent::Kind::no_space:
+        record(Kind::disk_error, event.path + ": disk full");
+        site_.run.witnesses.insert("disk_full");
+        break;
+    }
+  }
+}
+
+bool Computer::power_failure(Instant clock, bool torn) {
+  clock_ = clock;
+  process_.reset();
+  relay_.reset();
+  timer_.reset();
+  traffic_ = earlier_traffic_ = 0;
+  is_sync_doomed_ = false;
+  record_lines(log_.finish(site_.run.now));
+  record_disk_events();
+  Random random(site_.run.seed_for(Purpose::disk_faults, id_.value(), boots_));
+  const std::vector<LostChanges> lost = disk_->power_failure(clock, torn ? &random : nullptr);
+  for (const LostChanges& changes : lost) {
+    site_.recorder.happened({.at = {},
+                             .node = id_,
+                             .kind = ProgramEvent::Kind::lost,
+                             .since = site_.run.now + (std::min(changes.since, clock) - clock),
+                             .text = changes.path + ": " + changes.what});
+  }
+  return !lost.empty();
+}
+
+void Computer::jump_wall_clock(Duration by) {
+  facts_.wall_clock_offset = facts_.wall_clock_offset + by;
+  program_wakes_ = clock_;
+}
+
+void Computer::record_lines(std::vector<std::string> lines) {
+  for (std::string& line : lines) {
+    has_logged_ready_ = has_logged_ready_ || line.find(settings_.ready) != std::string::npos;
+    record(ProgramEvent::Kind::log, std::move(line));
+  }
+}
+
+void Computer::record(ProgramEvent::Kind kind, std::string text, std::uint64_t number) {
+  site_.recorder.happened(
+      {.at = {}, .node = id_, .kind = kind, .id = number, .text = std::move(text)});
+}
+
+}  // namespace lockstep::sim::programs

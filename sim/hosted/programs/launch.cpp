@@ -1,0 +1,327 @@
+#include "sim/hosted/programs/launch.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <set>
+#include <sstream>
+
+#include "core/text/to_text.hpp"
+#include "sim/hosted/programs/client.hpp"
+#include "sim/hosted/programs/placeholders.hpp"
+#include "sim/scenario/program_files.hpp"
+
+namespace lockstep::sim::programs {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* standard_path =
+    "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+constexpr const char* scenario_subfolder = ".scenario";
+constexpr std::uintmax_t most_copied_bytes = 1 << 30;
+
+std::string variable(const char* name) {
+  const char* const value = std::getenv(name);
+  return value == nullptr ? "" : value;
+}
+
+fs::path package_store() {
+  if (!variable("LOCKSTEP_PACKAGES").empty()) return fs::absolute(variable("LOCKSTEP_PACKAGES"));
+  const std::string cache = variable("XDG_CACHE_HOME");
+  return fs::path(cache.empty() ? variable("HOME") + "/.cache" : cache) / "lockstep/packages";
+}
+
+bool is_plain_file(const fs::path& path) {
+  std::error_code missing;
+  return fs::is_regular_file(path, missing);
+}
+
+bool is_executable_file(const fs::path& path) {
+  return is_plain_file(path) && access(path.c_str(), X_OK) == 0;
+}
+
+bool is_script_name(const fs::path& word) {
+  static const std::set<fs::path> endings{".py", ".js",  ".mjs", ".cjs", ".rb",
+                                          ".pl", ".lua", ".php", ".sh",  ".jar"};
+  return word.is_relative() && endings.contains(word.extension());
+}
+
+// The names of the modules and packages that a Python file imports, without their submodules.
+std::vector<std::string> imported_modules(const std::string& source) {
+  std::vector<std::string> names;
+  std::istringstream lines(source);
+  for (std::string line; std::getline(lines, line);) {
+    std::replace(line.begin(), line.end(), ',', ' ');
+    std::istringstream words(line.substr(0, line.find_first_of("#;")));
+    std::string first, word;
+    if (!(words >> first) || (first != "import" && first != "from")) continue;
+    while (words >> word && word != "import") names.push_back(word.substr(0, word.find('.')));
+  }
+  std::erase_if(names, [](const std::string& name) {
+    return name.empty() || name.find('/') != std::string::npos;
+  });
+  return names;
+}
+
+// Collects the files of one machine, and finds its programs.
+class Launcher {
+ public:
+  Launcher(const Scenario& scenario, const Settings& settings, NodeId self, const Program& program)
+      : scenario_(scenario),
+        settings_(settings),
+        self_(self),
+        packages_(is_client(self) ? settings.packages : settings.node(self).packages),
+        places_{node_folder, fmt::format("{}/{}", node_folder, scenario_subfolder),
+                packages_.empty() ? "" : (package_store() / packages_.front()).string()} {
+    for (const FileSpec& file : program.files) add_file(file);
+    for (const auto& [name, text] : program.environment) environment_[name] = expanded(text);
+    for (const CommandLine& line : program.commands) launch_.commands.push_back(words_of(line));
+    for (const CommandLine& line : program.prepare) launch_.prepare.push_back(words_of(line));
+  }
+
+  [[nodiscard]] const std::vector<NamedFile>& inputs() const { return inputs_; }
+
+  [[nodiscard]] Launch finish() && {
+    extend_search_path("PATH", {"usr/bin", "usr/sbin", "bin", "sbin"});
+    extend_search_path("LD_LIBRARY_PATH",
+                       {"usr/lib/x86_64-linux-gnu", "lib/x86_64-linux-gnu", "usr/lib"});
+    extend_search_path("PYTHONPATH", {"usr/lib/python3/dist-packages"});
+    std::string& path = environment_["PATH"];
+    std::error_code unknown;
+    const fs::path own_folder = fs::read_symlink("/proc/self/exe", unknown).parent_path();
+    const std::string searched =
+        fmt::format("{}:{}:{}:{}", path, variable("PATH"), standard_path, own_folder.string());
+    path += (path.empty() ? "" : ":") + std::string(standard_path);
+    for (auto* commands : {&launch_.commands, &launch_.prepare}) {
+      for (Arguments& words : *commands) words.front() = find_program(words.front(), searched);
+    }
+    environment_.insert({{"HOME", node_folder},
+                         {"TMPDIR", node_folder},
+                         {"PYTHONUNBUFFERED", "1"},
+                         {"PYTHONDONTWRITEBYTECODE", "1"}});
+    for (const auto& [name, value] : environment_)
+      launch_.environment.push_back(name + "=" + value);
+    return std::move(launch_);
+  }
+
+ private:
+  [[noreturn]] void fail(const char* key, const std::string& message) const {
+    throw ScenarioError(scenario_.file, {},
+                        (is_client(self_) ? "config.client." : "config.") + std::string(key),
+                        message);
+  }
+
+  [[nodiscard]] std::optional<std::string> beside(const std::string& name) const {
+    return found_beside(name, scenario_.file, settings_.files_from);
+  }
+
+  [[nodiscard]] const InitialFile* file_named(const fs::path& name) const {
+    const auto found =
+        std::ranges::find(launch_.files, name.lexically_normal().string(), &InitialFile::path);
+    return found == launch_.files.end() ? nullptr : &*found;
+  }
+
+  std::string expanded(const std::string& text) {
+    std::string result = expand(text, settings_, self_, places_);
+    copy_mentioned(result);
+    return result;
+  }
+
+  // Copies what follows each {scenario} in the text.
+  void copy_mentioned(const std::string& text) {
+    const std::string prefix = places_.scenario + "/";
+    for (std::size_t at = 0; (at = text.find(places_.scenario, at)) != std::string::npos; ++at) {
+      const std::string word = text.substr(at, text.find_first_of(" \t\r\n\"',:;*)", at) - at);
+      const fs::path name =
+          fs::path(word.substr(std::min(prefix.size(), word.size()))).lexically_normal();
+      if (name.empty() || name == "." || *name.begin() == "..")
+        fail("command",
+             "{scenario} must be followed by a file or folder below it; write {scenario}/NAME");
+      copy_program_file(name, scenario_subfolder / name);
+    }
+  }
+
+  std::string read_input(const std::string& written, const fs::path& path) {
+    std::error_code unreadable;
+    copied_bytes_ += fs::file_size(path, unreadable);
+    std::ifstream file(path, std::ios::binary);
+    if (unreadable || !file)
+      fail("files", path.string() + " is not a readable file; check its name and permissions");
+    if (copied_bytes_ > most_copied_bytes)
+      fail("files", "with " + path.string() +
+                        ", the files exceed 1 GiB; name large files by their absolute path");
+    if (places_.package.empty() || !written.starts_with(places_.package))
+      inputs_.push_back({"config.files", written, path.string()});
+    std::ostringstream content;
+    content << file.rdbuf();
+    return std::move(content).str();
+  }
+
+  std::string source_of(const std::string& written) const {
+    if (const auto found = beside(written)) return *found;
+    fail("files",
+         "there is no file " + in_quotes(written) + " beside the scenario; check the name");
+  }
+
+  void copy(const std::string& written, const fs::path& name) {
+    if (file_named(name) != nullptr) return;
+    const fs::path source = source_of(written);
+    if (!fs::is_directory(source)) {
+      launch_.files.push_back(
+          {name.lexically_normal(), read_input(written, source), is_executable_file(source)});
+      return;
+    }
+    std::set<fs::path> entries;  // in a fixed order
+    for (auto entry = fs::recursive_directory_iterator(source); entry != end(entry); ++entry) {
+      if (entry->path().filename() == "__pycache__") entry.disable_recursion_pending();
+      if (entry->is_regular_file()) entries.insert(entry->path());
+    }
+    const bool is_in_package = !places_.package.empty() && written.starts_with(places_.package);
+    for (const fs::path& entry : entries) {
+      const fs::path rest = entry.lexically_relative(source);
+      if (file_named(name / rest) != nullptr) continue;
+      const fs::path kept = fs::path(is_in_package ? written : name_of_copy(written)) / rest;
+      launch_.files.push_back(
+          {(name / rest).lexically_normal(), read_input(kept, entry), is_executable_file(entry)});
+    }
+  }
+
+  // With the Python modules that it imports from its own folder.
+  void copy_program_file(const fs::path& written, const fs::path& name) {
+    if (file_named(name) != nullptr) return;
+    copy(written, name);
+    if (name.extension() != ".py" || file_named(name) == nullptr) return;
+    for (const std::string& module : imported_modules(file_named(name)->contents)) {
+      const fs::path sibling = written.parent_path() / module;
+      const auto package = beside(sibling);
+      if (package && is_plain_file(fs::path(*package) / "__init__.py")) {
+        copy(sibling, name.parent_path() / module);
+      } else if (beside(sibling.string() + ".py")) {
+        copy_program_file(sibling.string() + ".py", name.parent_path() / (module + ".py"));
+      }
+    }
+  }
+
+  void add_file(const FileSpec& file) {
+    const std::string name = expand(file.name, settings_, self_, places_);
+    std::string text = expanded(file.source);
+    if (file.kind == FileSpec::Kind::copy) return copy(text, name);
+    if (file.kind == FileSpec::Kind::template_file) {
+      try {
+        text = expanded(read_input(text, source_of(text)));
+      } catch (const BadText& error) {
+        fail("files", file.source + ": " + error.what());
+      }
+    }
+    const bool is_executable = text.starts_with("#!");
+    launch_.files.push_back({name, std::move(text), is_executable});
+  }
+
+  Arguments words_of(const CommandLine& line) {
+    Arguments words = expand(line, settings_, self_, places_);
+    for (std::string& word : words) {
+      copy_mentioned(word);
+      const bool is_program = &word == &words.front();
+      if (fs::path(word).is_absolute() || (!is_program && !is_script_name(word))) continue;
+      const auto source = beside(word);
+      const bool has_slash = word.find('/') != std::string::npos;
+      if (file_named(word) == nullptr && source && is_plain_file(*source) &&
+          (is_script_name(word) || has_slash || is_executable_file(*source))) {
+        fs::path name;
+        for (const fs::path& part : fs::path(word).lexically_normal())
+          name /= part == ".." ? "_" : part;
+        copy_program_file(word, name);
+        word = name.string();
+      }
+      if (is_program && file_named(word) != nullptr) word = "./" + file_named(word)->path;
+    }
+    return words;
+  }
+
+  // Puts the packages' folders in front of the variable's value.
+  void extend_search_path(const char* name, std::initializer_list<const char*> folders) {
+    std::string list;
+    for (const std::string& package : packages_) {
+      const fs::path root = package_store() / package;
+      if (!fs::is_directory(root)) {
+        throw ScenarioError(
+            scenario_.file, {}, "config.packages",
+            fmt::format("{} is not unpacked in {}; run 'lockstep program {} --fetch'", package,
+                        package_store().string(), scenario_.file));
+      }
+      for (const char* folder : folders) {
+        if (fs::is_directory(root / folder)) list += (root / folder).string() + ":";
+      }
+    }
+    if (list.empty()) return;
+    if (!environment_.contains(name)) list.pop_back();
+    environment_[name].insert(0, list);
+  }
+
+  [[nodiscard]] std::string find_program(const std::string& word,
+                                         const std::string& searched) const {
+    const std::string folder = places_.folder + "/";
+    const bool is_bare = word.find('/') == std::string::npos;
+    if (word.starts_with(folder) || (!is_bare && fs::path(word).is_relative())) {
+      const InitialFile* const file =
+          file_named(word.substr(word.starts_with(folder) ? folder.size() : 0));
+      if (file != nullptr && !file->executable)
+        fail("command",
+             in_quotes(word) + " is not executable; run chmod +x on it, or name its interpreter");
+      if (file != nullptr || !launch_.prepare.empty()) return word;  // `prepare` may create it
+    } else if (!is_bare && is_plain_file(word)) {
+      if (!is_executable_file(word))
+        fail("command", word + " is not executable; run chmod +x on it");
+      return word;
+    }
+    std::istringstream places(is_bare ? searched : "");
+    for (std::string place; std::getline(places, place, ':');) {
+      if (place.starts_with('/') && is_executable_file(fs::path(place) / word))
+        return fs::path(place) / word;
+    }
+    fail("command",
+         fmt::format("there is no program {} {}", in_quotes(word),
+                     is_bare ? "beside the scenario, in its packages or on PATH; install "
+                               "it, give its path, or add its package to 'packages'"
+                             : "for " + display_name(self_) +
+                                   "; check the path, which may be relative to the scenario"));
+  }
+
+  const Scenario& scenario_;
+  const Settings& settings_;
+  NodeId self_;
+  const std::vector<std::string>& packages_;
+  Places places_;
+  std::map<std::string, std::string> environment_;
+  Launch launch_;
+  std::vector<NamedFile> inputs_;
+  std::uintmax_t copied_bytes_ = 0;
+};
+
+}  // namespace
+
+Launch launch_of(const Scenario& scenario, const Settings& settings, NodeId self,
+                 const Program& program) {
+  return Launcher(scenario, settings, self, program).finish();
+}
+
+std::vector<NamedFile> files_of_programs(const Scenario& scenario) {
+  const Settings settings = settings_of(scenario);
+  const Program* const client = settings.client ? program_of(*settings.client) : nullptr;
+  std::vector<NamedFile> files;
+  for (const auto& [id, address] : settings.addresses) {
+    const Program* const program = is_client(id) ? client : &settings.node(id).program;
+    if (program == nullptr) continue;
+    const Launcher launcher(scenario, settings, id, *program);
+    files.insert(files.end(), launcher.inputs().begin(), launcher.inputs().end());
+  }
+  return files;
+}
+
+}  // namespace lockstep::sim::programs

@@ -1,0 +1,219 @@
+#include "sim/hosted/programs/recorder.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/overloaded.hpp"
+#include "core/text/to_text.hpp"
+#include "sim/hosted/output_observer.hpp"
+#include "sim/scenario/program_files.hpp"
+#include "sim/world/step/run_state.hpp"
+
+namespace lockstep::sim::programs {
+namespace {
+
+Message labelled(NodeId from, NodeId to, Packet&& packet) {
+  const bool has_bytes = !packet.bytes.empty();
+  if (has_bytes && is_client(from)) return Carried<Traffic::request>{std::move(packet)};
+  if (has_bytes && is_client(to)) return Carried<Traffic::reply>{std::move(packet)};
+  switch (packet.kind) {
+    case PacketKind::syn: return Carried<Traffic::connect>{std::move(packet)};
+    case PacketKind::data: return Carried<Traffic::data>{std::move(packet)};
+    case PacketKind::fin: return Carried<Traffic::close>{std::move(packet)};
+    case PacketKind::datagram: return Carried<Traffic::datagram>{std::move(packet)};
+    case PacketKind::reset:
+    case PacketKind::unreachable: return Carried<Traffic::reset>{std::move(packet)};
+    case PacketKind::syn_ack:
+    case PacketKind::ack:
+    case PacketKind::probe: break;
+  }
+  return Carried<Traffic::ack>{std::move(packet)};
+}
+
+bool is_acknowledgement(const Message& message) {
+  return std::holds_alternative<Carried<Traffic::ack>>(message);
+}
+
+std::string packet_text(const Message& message) {
+  constexpr std::size_t shown = 48;
+  const Packet& packet = *packet_in(message);
+  std::string text =
+      fmt::format("{} port {} to {}", alternative_name(message), packet.from.port, packet.to.port);
+  if (packet.bytes.empty()) return text;
+  return fmt::format("{}, {} bytes {}", text, packet.bytes.size(),
+                     to_text(std::string(packet.bytes.view().substr(0, shown))));
+}
+
+std::string operation_text(const HistoryOperation& operation) {
+  return fmt::format("#{} {} {}{}", operation.id, operation.verb, to_text(operation.key),
+                     operation.value.empty() ? "" : " " + to_text(operation.value));
+}
+
+}  // namespace
+
+const Packet* packet_in(const Message& message) {
+  return std::visit(Overloaded{[](const Order&) -> const Packet* { return nullptr; },
+                               [](const auto& carried) { return &carried.packet; }},
+                    message);
+}
+
+Recorder::Recorder(const Scenario& scenario, const RunOptions& options)
+    : options_(options), observer_(hosted::find_output_observer(options.observers)) {
+  for (const Fault& fault : scenario.faults) {
+    if (fault.trigger.word.starts_with(log_trigger_prefix))
+      awaited_lines_.emplace_back(fault.trigger.word);
+  }
+}
+
+void Recorder::begin_step() {
+  received_ = {};
+  signals_.clear();
+  cause_.clear();
+  effects_.clear();
+}
+
+void Recorder::arrived(NodeId from, const Message& message) {
+  if (is_client(from)) received_ = kind_of_message(message);
+  if (options_.listener && !is_acknowledgement(message))
+    cause_ = fmt::format("received {} {}", display_name(from), packet_text(message));
+}
+
+Message Recorder::sent(NodeId from, NodeId to, Packet packet, bool is_repeated) {
+  Digest& digest = run_->digest;
+  fold(digest, run_->now);
+  fold(digest, from);
+  fold(digest, packet);
+  if (observer_ != nullptr && !is_repeated && !packet.bytes.empty()) {
+    observer_->produced(run_->now, from,
+                        fmt::format("sent to {}:{} from port {}", display_name(to), packet.to.port,
+                                    packet.from.port),
+                        packet.bytes.view());
+  }
+  Message message = labelled(from, to, std::move(packet));
+  if (is_client(to) && !is_repeated) signals_.push_back(kind_of_message(message));
+  if (options_.listener && !is_acknowledgement(message)) {
+    effects_.push_back(fmt::format("{} {} {}", is_repeated ? "resend" : "send", display_name(to),
+                                   packet_text(message)));
+  }
+  return message;
+}
+
+void Recorder::happened(ProgramEvent event) {
+  using Kind = ProgramEvent::Kind;
+  event.at = run_->now;
+  if (event.kind == Kind::sync_began || event.kind == Kind::sync_ended ||
+      event.kind == Kind::lost) {
+    Digest& digest = run_->digest;
+    fold(digest, event.at);
+    fold(digest, event.node);
+    fold(digest, event.kind);
+    fold(digest, event.text);
+    if (observer_ != nullptr && event.kind != Kind::sync_ended)
+      observer_->produced(event.at, event.node, "synced or lost, by file name", event.text + "\n");
+    if (event.kind != Kind::lost)
+      signals_.push_back({event.kind == Kind::sync_began ? "sync" : "synced", {}});
+  }
+  for (const std::string_view word : awaited_lines_) {
+    if (event.kind == Kind::log &&
+        event.text.find(word.substr(log_trigger_prefix.size())) != std::string::npos)
+      signals_.push_back({word, {}});
+  }
+  if (options_.listener) append_program_event(news_, event);
+}
+
+void Recorder::invoked(const HistoryOperation& operation) {
+  if (options_.listener) cause_ = "requested " + operation_text(operation);
+}
+
+// The reason stays out, because it may quote a log.
+void Recorder::ended(const HistoryOperation& operation) {
+  Digest& digest = run_->digest;
+  fold(digest, run_->now);
+  fold(digest, operation.invoked);
+  fold(digest, operation.id);
+  for (const std::string* text : {&operation.verb, &operation.key, &operation.value})
+    fold(digest, *text);
+  fold(digest, operation.expected);
+  fold(digest, operation.outcome);
+  fold(digest, operation.found);
+  fold(digest, operation.swapped);
+  for (const HistoryOperation::Part& part : operation.parts) fold(digest, part.value);
+  if (!options_.listener && observer_ == nullptr) return;
+  constexpr const char* outcomes[] = {"ok", "failed", "unknown"};
+  std::string text = fmt::format("answer {} {}{}", operation_text(operation),
+                                 outcomes[static_cast<std::size_t>(operation.outcome)],
+                                 operation.found ? " " + to_text(*operation.found) : "");
+  if (observer_ != nullptr)
+    observer_->produced(run_->now, operation.client, "reported", text + "\n");
+  if (!operation.reason.empty()) text += " " + to_text(operation.reason);
+  effects_.push_back(std::move(text));
+}
+
+void Recorder::end_node_step(std::uint32_t node, std::string_view role) {
+  if (run_->faults.triggers().none() || (signals_.empty() && received_.name.empty())) return;
+  run_->faults.changed({.node = node, .role = role, .received = received_, .sent = signals_});
+}
+
+std::string Recorder::unmodelled_text() const {
+  std::vector<std::string> clauses;
+  for (const auto& [predicate, machines] : unmodelled_) {
+    std::vector<std::string> names;
+    for (const NodeId id : machines) names.push_back(display_name(id));
+    clauses.push_back(fmt::format("the program on {} {}", fmt::join(names, " "), predicate));
+  }
+  constexpr std::size_t most = 12;
+  if (clauses.size() > most) {
+    clauses[most - 1] = fmt::format("{} more things are not modelled", clauses.size() - most + 1);
+    clauses.resize(most);
+  }
+  return fmt::format("{}", fmt::join(clauses, ", and "));
+}
+
+void Recorder::pass_on(TraceLine&& line) {
+  if (const auto* drop = std::get_if<TracedDrop>(&line); drop && hidden_.erase(drop->message) > 0)
+    return;
+  if (auto* fault = std::get_if<TracedFault>(&line)) {
+    constexpr std::string_view usual = "crashed ";
+    if (fault->kind == "crash" && fault->text.starts_with(usual))
+      fault->text.replace(0, usual.size(), "power failure of ");
+  }
+  if (auto* step = std::get_if<TracedStep>(&line)) {
+    std::erase_if(step->sent, [&](const TracedSend& send) {
+      if (send.name == "ack" && send.lost.empty()) hidden_.insert(send.id);
+      return send.name == "ack";
+    });
+    const bool has_hidden_cause = hidden_.erase(step->message) > 0;
+    const bool is_idle = cause_.empty() && effects_.empty() && news_.empty();
+    if (is_idle && step->event != "started") return;
+    if (has_hidden_cause || (cause_.empty() && step->event != "started")) {
+      step->event = "timer_fired";
+      step->name = cause_ = "wake";
+      step->message = 0;
+      step->from = nobody;
+    } else if (step->message == 0 && step->event == "requested") {
+      step->name = "operation";
+    }
+    step->text = cause_.empty() ? step->event : std::move(cause_);
+    step->effects = std::move(effects_);
+    step->news = std::exchange(news_, {});
+    step->role.clear();
+  }
+  options_.listener(std::move(line));
+}
+
+void Recorder::flush() {
+  if (news_.empty()) return;
+  TracedStep step;
+  step.number = ++run_->steps;
+  step.at = run_->now;
+  step.node = NodeId(1);
+  step.event = "timer_fired";
+  step.name = step.text = "end";
+  step.news = std::exchange(news_, {});
+  options_.listener(std::move(step));
+}
+
+}  // namespace lockstep::sim::programs

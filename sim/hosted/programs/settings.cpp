@@ -1,0 +1,302 @@
+#include "sim/hosted/programs/settings.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "core/text/to_text.hpp"
+#include "sim/hosted/programs/client.hpp"
+#include "sim/hosted/programs/network/hosts.hpp"
+#include "sim/hosted/programs/placeholders.hpp"
+#include "sim/scenario/extends.hpp"
+#include "sim/scenario/program_files.hpp"
+#include "sim/scenario/reader.hpp"
+#include "sim/world/fabric/fabric.hpp"
+
+namespace lockstep::sim::programs {
+namespace {
+
+std::string read_plain_text(const Value& value) {
+  std::string text = value.json().is_number() ? value.json().dump() : value.string();
+  if (text.find('\0') != std::string::npos) value.fail("contains a null character; remove it");
+  return text;
+}
+
+// One text, or a list of them.
+std::vector<Value> one_or_many(const std::optional<Value>& value) {
+  if (!value) return {};
+  return value->json().is_array() ? value->items() : std::vector{*value};
+}
+
+CommandLine read_command_line(const Value& value) {
+  CommandLine line;
+  if (value.json().is_array()) {
+    for (const Value& word : value.items()) line.words.push_back(read_plain_text(word));
+  } else {
+    line.text = read_plain_text(value);
+  }
+  if ((line.words.empty() ? line.text : line.words[0]).find_first_not_of(" \t\n") ==
+      std::string::npos)
+    value.fail("names no program; write the program and its arguments");
+  return line;
+}
+
+FileSpec read_file_spec(const std::string& name, const Value& value) {
+  const std::filesystem::path path = std::filesystem::path(name).lexically_normal();
+  if (name.empty() || path.is_absolute() || *path.begin() == "..")
+    value.fail_at_key("is outside the node's folder; write a relative name without '..'");
+  FileSpec file{path.string(), FileSpec::Kind::text, {}};
+  if (value.json().is_array()) {
+    for (const Value& line : value.items()) file.source += read_plain_text(line) + "\n";
+  } else if (!value.json().is_object()) {
+    file.source = read_plain_text(value);
+  } else {
+    Reader reader = value.object();
+    const auto copy = reader.take("copy"), model = reader.take("template");
+    reader.finish();
+    if (copy.has_value() == model.has_value())
+      reader.fail("needs the path of a file; write either 'copy' or 'template'");
+    file.kind = copy ? FileSpec::Kind::copy : FileSpec::Kind::template_file;
+    file.source = read_plain_text(copy ? *copy : *model);
+    if (file.source.empty()) reader.fail("the path is empty; name a file");
+  }
+  return file;
+}
+
+std::uint16_t read_port(const Value& value, std::uint32_t number) {
+  constexpr std::string_view placeholder = "{number}";
+  std::string text = read_plain_text(value);
+  if (const auto at = text.find(placeholder); at != std::string::npos)
+    text.replace(at, placeholder.size(), std::to_string(number));
+  const bool is_number = !text.empty() && text.size() <= 5 &&
+                         text.find_first_not_of("0123456789") == std::string::npos;
+  const int port = is_number ? std::stoi(text) : 0;
+  if (port < 1 || port > 65535)
+    value.fail(in_quotes(text) +
+               " is not a port; write 1 to 65535, or a text like \"700{number}\"");
+  return static_cast<std::uint16_t>(port);
+}
+
+std::vector<Port> read_ports(const std::optional<Value>& value, std::uint32_t number) {
+  std::vector<Port> ports;
+  if (value && value->json().is_object()) {
+    for (const auto& [name, port] : value->members())
+      ports.push_back({name, read_port(port, number)});
+  } else {
+    for (const Value& port : one_or_many(value)) ports.push_back({"", read_port(port, number)});
+  }
+  return ports;
+}
+
+std::vector<std::string> read_packages(const std::optional<Value>& value) {
+  std::vector<std::string> packages;
+  for (const Value& item : one_or_many(value)) {
+    std::string_view name = packages.emplace_back(item.string());
+    if (name.starts_with("conda-forge/")) name.remove_prefix(name.find('/') + 1);
+    if (name.find_first_of("abcdefghijklmnopqrstuvwxyz0123456789") != 0 ||
+        name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789+._=-") != std::string::npos)
+      item.fail("is not a package; write a name like \"etcd-server\" or \"conda-forge/etcd=3.4\"");
+  }
+  return packages;
+}
+
+Program read_optional_program(Reader& reader) {
+  Program program;
+  const auto command = reader.take("command"), commands = reader.take("commands");
+  if (command && commands) commands->fail_at_key("'command' is set too; keep one of the two");
+  if (command) program.commands.push_back(read_command_line(*command));
+  for (const Value& item : one_or_many(commands))
+    program.commands.push_back(read_command_line(item));
+  for (const Value& item : one_or_many(reader.take("prepare")))
+    program.prepare.push_back(read_command_line(item));
+  for (const auto& [name, value] : reader.object("files").value().members())
+    program.files.push_back(read_file_spec(name, value));
+  for (const auto& [name, value] : reader.object("env").value().members()) {
+    if (name.empty() || name.find_first_of(std::string_view("=\0", 2)) != std::string::npos)
+      value.fail_at_key("cannot name a variable; write a name without '='");
+    program.environment.emplace_back(name, read_plain_text(value));
+  }
+  return program;
+}
+
+// Reads all keys, and keeps those that are the same for all nodes in `settings`.
+NodeSettings read_node_settings(Reader& config, std::uint32_t number, std::uint32_t nodes,
+                                Settings& settings) {
+  NodeSettings node;
+  node.program = read_optional_program(config);
+  node.ports = read_ports(config.take("ports"), number);
+  node.packages = read_packages(config.take("packages"));
+  node.ready = config.string("ready", "");
+  node.on_exit = static_cast<NodeSettings::OnExit>(
+      config.choice("on_exit", {"judge", "restart", "stay_down"}, 0));
+  node.start_timeout = config.positive_duration("start_timeout", node.start_timeout);
+  node.cpu_limit = config.positive_duration("cpu_limit", node.cpu_limit);
+  node.preemption = config.ratio("preempt", {});
+  node.root = config.boolean("root", false);
+  node.strict_names = config.boolean("strict_names", false);
+
+  if (const auto client = config.take("client"); client && !settings.client) {
+    Reader reader = client->object();
+    settings.client = read_client_settings(reader, nodes);
+  }
+  settings.settle = config.duration("settle", settings.settle);
+  settings.recovery_timeout =
+      config.positive_duration("recovery_timeout", settings.recovery_timeout);
+  settings.files_from.clear();
+  for (const Value& folder : one_or_many(config.take("files_from")))
+    settings.files_from.push_back(folder.string());
+  config.finish();
+  return node;
+}
+
+// Calls `use` with the node's whole `config`.
+void with_node_config(const Value& top, NodeId node, const auto& use) {
+  Reader reader = top.object();
+  const Value common = reader.object("config").value();
+  const auto own = reader.object("servers").object(display_name(node)).take("config");
+  if (!own) return use(common);
+  const Document whole = merged(common, *own);
+  use(Value(whole));
+}
+
+Settings read_settings(const Value& top, const Scenario& scenario) {
+  Settings settings;
+  for (std::uint32_t number = 1; number <= scenario.nodes; ++number) {
+    with_node_config(top, NodeId(number), [&](const Value& value) {
+      Reader config = value.object();
+      settings.nodes.push_back(read_node_settings(config, number, scenario.nodes, settings));
+      if (settings.nodes.back().program.commands.empty())
+        config.fail(fmt::format("n{} has nothing to run; add 'command' to 'config'", number));
+    });
+  }
+  settings.packages = read_packages(top.object().object("config").take("packages"));
+  const Hosts hosts = hosts_of(scenario, settings);
+  const Endpoints endpoints{scenario.nodes, scenario.workload.clients};
+  for (std::uint32_t index = 0; index < endpoints.size(); ++index)
+    settings.addresses[endpoints.id(index)] = ip_text(hosts.ip_of(endpoints.id(index)));
+  return settings;
+}
+
+// Finds wrong placeholders and missing files while their place in the scenario is known.
+void check_program(const Value& value, const Scenario& scenario, const Settings& settings,
+                   NodeId self) {
+  const auto guarded = [](const Value& place, const auto& action) {
+    try {
+      action();
+    } catch (const BadText& error) {
+      place.fail(error.what());
+    }
+  };
+  const bool has_package =
+      !(is_client(self) ? settings.packages : settings.node(self).packages).empty();
+  const Places places{"/", "/", has_package ? "/" : ""};
+  Reader reader = value.object();
+  std::vector<Value> lines = one_or_many(reader.take("commands"));
+  for (const Value& line : one_or_many(reader.take("prepare"))) lines.push_back(line);
+  if (const auto command = reader.take("command")) lines.push_back(*command);
+  for (const Value& line : lines)
+    guarded(line, [&] { (void)expand(read_command_line(line), settings, self, places); });
+  for (const auto& member : reader.object("env").value().members()) {
+    const Value& text = member.second;
+    guarded(text, [&] { (void)expand(read_plain_text(text), settings, self, places); });
+  }
+  for (const auto& [name, place] : reader.object("files").value().members()) {
+    const FileSpec file = read_file_spec(name, place);
+    std::string source;
+    guarded(place, [&] { source = expand(file.source, settings, self, places); });
+    if (file.kind == FileSpec::Kind::text || file.source.find("{package}") != std::string::npos ||
+        found_beside(source, scenario.file, settings.files_from))
+      continue;
+    place.fail("there is no file " + in_quotes(source) + " beside the scenario; check the name");
+  }
+}
+
+void refuse_unsupported(Reader& top, const Scenario& scenario) {
+  const auto refuse = [](const Value& place, const std::string& why) {
+    place.fail_at_key("does not apply to whole programs, " + why + "; leave it out");
+  };
+  const std::pair<const char*, const char*> keys[] = {
+      {"until", "whose run ends after the final reads"},
+      {"processors", "whose computing takes no simulated time"},
+      {"explore", "whose state cannot be copied"},
+      {"schedule", "whose steps cannot be chosen"},
+      {"edits", "whose packets and timers cannot be edited"}};
+  for (const auto& [key, why] : keys) {
+    if (const auto value = top.take(key)) refuse(*value, why);
+  }
+  if (!scenario.network.checksum)
+    refuse(top.object("network").need("checksum"), "whose TCP and UDP have checksums");
+  for (const Value& fault : one_or_many(top.take("faults"))) {
+    for (const char* key : {"traitor", "twins"}) {
+      if (const auto value = fault.object().take(key)) refuse(*value, "whose messages are opaque");
+    }
+    for (const char* key : {"flip", "misdirect"}) {
+      if (const auto value = fault.object().take(key))
+        refuse(*value, "whose disks keep data intact");
+    }
+  }
+}
+
+}  // namespace
+
+Hosts hosts_of(const Scenario& scenario, const Settings& settings) {
+  Hosts hosts;
+  const Endpoints endpoints{scenario.nodes, scenario.workload.clients};
+  for (std::uint32_t index = 0; index < endpoints.size(); ++index) {
+    std::vector<std::uint16_t> ports;
+    if (index < endpoints.nodes) {
+      for (const Port& port : settings.nodes[index].ports) ports.push_back(port.number);
+    }
+    hosts.add(endpoints.id(index), ports);
+  }
+  return hosts;
+}
+
+std::vector<std::string> node_keys() {
+  return {"command", "commands",      "prepare",   "files",   "env",  "ports",        "packages",
+          "ready",   "start_timeout", "cpu_limit", "preempt", "root", "strict_names", "on_exit"};
+}
+
+Program read_program(Reader& reader, std::uint32_t /*nodes*/) {
+  Program program = read_optional_program(reader);
+  if (program.commands.empty()) reader.fail("there is nothing to run; add 'command'");
+  if (!program.prepare.empty()) reader.fail("prepare", "applies only to nodes; leave it out");
+  return program;
+}
+
+void check_node_config(Reader& config, std::uint32_t nodes) {
+  if (nodes > most_nodes)
+    config.fail(fmt::format("each node is a process; use at most {} nodes", most_nodes));
+  Settings common;
+  (void)read_node_settings(config, 1, nodes, common);
+}
+
+void check_scenario(const Value& top, const Scenario& scenario) {
+  Reader reader = top.object();
+  refuse_unsupported(reader, scenario);
+  const std::uint32_t clients = scenario.workload.clients;
+  if (clients > most_clients)
+    reader.object("workload").fail("clients", fmt::format("use at most {} clients", most_clients));
+  const Settings settings = read_settings(top, scenario);
+  for (std::uint32_t number = 1; number <= scenario.nodes; ++number) {
+    with_node_config(top, NodeId(number), [&](const Value& config) {
+      check_program(config, scenario, settings, NodeId(number));
+    });
+  }
+  if (clients == 0) return;
+  if (!settings.client)
+    reader.fail("workload", "no client carries out the workload; add 'client' to 'config'");
+  if (program_of(*settings.client) != nullptr)
+    check_program(reader.object("config").need("client"), scenario, settings,
+                  NodeId(client_base + 1));
+  Scenario fitted = scenario;
+  fit_workload(*settings.client, fitted);
+}
+
+Settings settings_of(const Scenario& scenario) {
+  const Document document = Document::from_text(scenario.file, scenario.resolved);
+  return read_settings(Value(document), scenario);
+}
+
+}  // namespace lockstep::sim::programs
