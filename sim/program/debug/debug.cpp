@@ -23,6 +23,7 @@
 #include "sim/program/words.hpp"
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/program_files.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/search/fuzz/anchor.hpp"
 #include "sim/search/fuzz/pretty.hpp"
@@ -47,6 +48,11 @@ bool has_schedule(const Scenario& scenario) {
 
 Scenario load_for_debugging(const ScenarioFlags& flags) {
   Scenario scenario = flags.load();
+  if (runs_programs(*scenario.format)) {
+    throw ScenarioError(scenario.file, {}, "protocol",
+                        "the debugger cannot step through whole programs; use 'run' and its "
+                        "report, or 'replay --until'");
+  }
   if (scenario.nodes + scenario.workload.clients > most_endpoints) {
     throw ScenarioError(
         scenario.file, {}, "nodes",

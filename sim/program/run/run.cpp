@@ -26,6 +26,7 @@
 #include "sim/report/diagnosis/program_moments.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/ignored_rules.hpp"
+#include "sim/scenario/program_files.hpp"
 #include "sim/world/declared_checks.hpp"
 #include "sim/world/evidence.hpp"
 #include "sim/world/registry.hpp"
@@ -221,6 +222,10 @@ void print_verdict(const RunFlags& flags, const RunRecord& record, bool differs)
 int run(const RunFlags& flags) {
   const Scenario scenario = flags.scenario.load();
   const bool simulated = flags.on == "simulator";
+  if (!simulated && runs_programs(*scenario.format)) {
+    throw ScenarioError(scenario.file, {}, "protocol",
+                        "whole programs run only in the simulator; leave out --on");
+  }
   if (uses_lockstepd(flags, scenario) && flags.on_lockstepd == nullptr)
     return hand_over_to_harness(flags);
   const std::string program = simulated ? "" : find_node_program(flags);
