@@ -12,12 +12,13 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <sys/syscall.h>
 #include <sys/uio.h>
 #include <sys/un.h>
 #include <unistd.h>
 
 static long show(const char* what, long result) {
-  printf("%s: %ld %s\n", what, result, result < 0 ? strerror(errno) : "");
+  printf("%s: %ld (%s)\n", what, result, result < 0 ? strerror(errno) : "ok");
   return result;
 }
 #define SHOW(call) show(#call, (long)(call))
@@ -38,9 +39,9 @@ static void dump(const char* name) {
   const long count = read(file, bytes, sizeof bytes);
   struct stat status = {0};
   fstat(file, &status);
-  printf("%s has %ld bytes and %ld names: ", name, (long)status.st_size, (long)status.st_nlink);
+  printf("%s has %ld bytes and %ld names: [", name, (long)status.st_size, (long)status.st_nlink);
   for (long at = 0; at < count; ++at) putchar(bytes[at] == 0 ? '.' : bytes[at]);
-  putchar('\n');
+  puts("]");
   close(file);
 }
 
@@ -56,7 +57,7 @@ static void contents(void) {
   SHOW(pwritev2(file, parts, 1, 0, RWF_APPEND));
   SHOW(lseek(file, 0, SEEK_CUR));
   SHOW(write(file, "", 0));
-  SHOW(write(file, (const char*)8, 1));
+  SHOW(syscall(SYS_write, file, 8L, 1L));
   SHOW(pwrite(file, "x", 1, -1));
   dump("a");
   const int appender = open("a", O_WRONLY | O_APPEND | O_SYNC), reader = open("a", O_RDONLY);
