@@ -46,9 +46,8 @@ std::size_t TcpStream::write(std::string_view bytes) {
 }
 
 void TcpStream::abandon(Instant now) {
-  finishing_ = true;
   abandoned_until_ = now + fin_timeout;
-  if (in_.size() > 0 || options_->resets_on_close) abort();
+  in_.size() > 0 || options_->resets_on_close ? abort() : finish();
 }
 
 void TcpStream::end(int failure) {
