@@ -1,0 +1,188 @@
+// The clients of a run: each one queues its operations, chooses their nodes and limits their time.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <deque>
+
+#include "core/base/random.hpp"
+#include "core/text/to_text.hpp"
+#include "sim/hosted/programs/client.hpp"
+#include "sim/hosted/programs/clients/carrier.hpp"
+#include "sim/hosted/programs/clients/final_phase.hpp"
+#include "sim/hosted/programs/clients/history_checks.hpp"
+
+namespace lockstep::sim::programs {
+namespace {
+
+// The elements of a set become a sorted JSON list. Those of a stream are joined, as if they had
+// been appended to a string.
+std::optional<std::string> found_text(const Json& value, bool is_set) {
+  if (value.is_null() || (value.is_array() && value.empty())) return std::nullopt;
+  if (!value.is_array()) return bare_text(value);
+  std::vector<std::string> elements;
+  for (const Json& element : value) elements.push_back(bare_text(element));
+  if (!is_set) return fmt::format("{}", fmt::join(elements, ""));
+  std::ranges::sort(elements);
+  elements.erase(std::unique(elements.begin(), elements.end()), elements.end());
+  return lenient_dump(elements);
+}
+
+class SequentialClient final : public Client {
+ public:
+  SequentialClient(ClientContext& context, const FinalPhase::Attempt& final_attempt, NodeId id,
+                   ClientHost& host, std::uint64_t seed)
+      : context_(context),
+        final_attempt_(final_attempt),
+        carrier_(context.settings.program ? make_program_carrier(context, id, host)
+                                          : make_http_carrier(context, host)),
+        seed_(seed),
+        server_((id.value() - client_base - 1) % context.servers.size()) {}
+
+  void invoke(Instant now, const HistoryOperation& operation, bool is_final) override {
+    // A script's author wants each operation to be sent, whereas a load must not pile up.
+    const bool is_script = workload_.operations == std::uint64_t{0};
+    const Instant expires = now + (is_script ? workload_.timeout : workload_.attempt_timeout);
+    queue_.push_back({operation, expires, is_final});
+    if (is_final) resumes_ = std::max(resumes_, now + final_attempt_.delay);
+  }
+
+  std::optional<Instant> advance(Instant now, std::vector<HistoryOperation>& ended) override {
+    do {
+      std::optional<ClientResult> result = carrier_->advance(now);
+      if (!result && current_ && now >= deadline_) result = carrier_->abandon();
+      if (result) ended.push_back(finish(*std::move(result), now));
+    } while (!current_ && now >= resumes_ && begin_next(now, ended));
+    if (current_) return deadline_;
+    return queue_.empty() ? std::nullopt : std::optional(resumes_);
+  }
+
+ private:
+  struct Waiting {
+    HistoryOperation operation;
+    Instant expires;
+    bool is_final;
+  };
+
+  bool begin_next(Instant now, std::vector<HistoryOperation>& ended) {
+    for (; !queue_.empty() && now > queue_.front().expires && !queue_.front().is_final;
+         queue_.pop_front()) {
+      HistoryOperation& operation = ended.emplace_back(std::move(queue_.front().operation));
+      operation.outcome = HistoryOperation::Outcome::failed;
+      operation.reason = "never sent";
+    }
+    if (queue_.empty()) return false;
+    current_ = std::move(queue_.front().operation);
+    if (queue_.front().is_final) {
+      server_ = final_attempt_.server;
+    } else if (context_.settings.routing == ClientSettings::Routing::random) {
+      // The choice stays the same when the shrinker removes other operations.
+      server_ = mix_seed(seed_, static_cast<std::uint64_t>(current_->invoked.ns())) %
+                context_.servers.size();
+    }
+    queue_.pop_front();
+    deadline_ = now + workload_.timeout;
+    context_.asked[current_->id] = context_.servers[server_].node;
+    carrier_->begin(*current_, context_.servers[server_]);
+    return true;
+  }
+
+  HistoryOperation finish(ClientResult result, Instant now) {
+    HistoryOperation operation = *std::exchange(current_, std::nullopt);
+    // Many servers answer with nothing for an absent key, and only a script can write nothing.
+    const auto writes_nothing = [](const Operation& line) {
+      return line.value.empty() && line.verb != "get" && line.verb != "delete";
+    };
+    if (result.value == "" && std::ranges::none_of(workload_.script, writes_nothing))
+      result.value = nullptr;
+    const bool reads_set = operation.is("get") && context_.key_type == KeyType::set;
+    if (reads_set && !result.value.is_null() && !result.value.is_array()) {
+      result = ClientResult::unknown("the workload has 'add', but the value " +
+                                     in_quotes(bare_text(result.value)) + " is not a list");
+    }
+    operation.outcome = result.outcome;
+    if (result.is_ok()) {
+      if (!is_standard_write(operation.verb)) operation.found = found_text(result.value, reads_set);
+      operation.swapped = operation.is("cas") && result.swapped;
+      backoff_ = {};
+      return operation;
+    }
+    operation.reason = display_name(context_.servers[server_].node) + ": " + result.reason;
+    // The pause is never 0, or operations that fail at once would stop the clock.
+    backoff_ = std::max(std::clamp(backoff_ * 2, workload_.backoff.low, workload_.backoff.high),
+                        milliseconds(1));
+    resumes_ = now + backoff_;
+    if (context_.settings.routing == ClientSettings::Routing::failover)
+      server_ = (server_ + 1) % context_.servers.size();
+    return operation;
+  }
+
+  ClientContext& context_;
+  const Workload& workload_ = context_.scenario.workload;
+  const FinalPhase::Attempt& final_attempt_;
+  std::unique_ptr<Carrier> carrier_;
+  std::uint64_t seed_;
+  std::size_t server_;
+  std::deque<Waiting> queue_;
+  std::optional<HistoryOperation> current_;
+  Instant deadline_, resumes_;
+  Duration backoff_;
+};
+
+std::vector<ServerPort> ports_for_clients(const Scenario& scenario, const Settings& settings) {
+  const Port& wanted = settings.client->port;
+  std::vector<ServerPort> servers;
+  for (const NodeId node : settings.client->nodes) {
+    const std::vector<Port>& ports = settings.node(node).ports;
+    const auto port =
+        wanted.name.empty() ? ports.begin() : std::ranges::find(ports, wanted.name, &Port::name);
+    if (wanted.number == 0 && port == ports.end()) {
+      throw ScenarioError(
+          scenario.file, {}, "config.client.port",
+          fmt::format("{} has no port {}for the clients; add it to config.ports",
+                      display_name(node), wanted.name.empty() ? "" : in_quotes(wanted.name) + " "));
+    }
+    servers.push_back({node, wanted.number != 0 ? wanted.number : port->number});
+  }
+  return servers;
+}
+
+class ClientsOfRun final : public Clients {
+ public:
+  ClientsOfRun(const Scenario& scenario, const Settings& settings, const Hosts& hosts)
+      : context_{scenario, *settings.client, hosts, ports_for_clients(scenario, settings),
+                 key_type_of(scenario.workload)},
+        final_phase_(*settings.client,
+                     scenario.expect.recovers_within.value_or(settings.recovery_timeout)) {}
+
+  std::unique_ptr<Client> make(NodeId id, ClientHost& host, std::uint64_t seed) override {
+    return std::make_unique<SequentialClient>(context_, final_attempt_, id, host, seed);
+  }
+
+  std::vector<Operation> final_operations(const std::vector<HistoryOperation>& history) override {
+    const auto attempt = final_phase_.next(history);
+    if (!attempt) return {};
+    final_attempt_ = *attempt;
+    return {attempt->operation};
+  }
+
+  void judge(const std::vector<HistoryOperation>& history, std::size_t first_final,
+             Instant healthy_since, Instant now, const RunOptions& options,
+             std::vector<Violation>& violations, Outcome& outcome) override {
+    judge_client_history(context_, {history, first_final, final_phase_, healthy_since, now},
+                         options.search_steps, violations, outcome);
+  }
+
+ private:
+  ClientContext context_;
+  FinalPhase final_phase_;
+  FinalPhase::Attempt final_attempt_;
+};
+
+}  // namespace
+
+std::unique_ptr<Clients> make_clients(const Scenario& scenario, const Settings& settings,
+                                      const Hosts& hosts) {
+  return std::make_unique<ClientsOfRun>(scenario, settings, hosts);
+}
+
+}  // namespace lockstep::sim::programs

@@ -1,0 +1,259 @@
+#include "sim/hosted/programs/clients/history_checks.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <span>
+
+#include "core/text/to_text.hpp"
+#include "sim/check/operations.hpp"
+#include "sim/hosted/programs/clients/lost_writes.hpp"
+#include "sim/scenario/ignored_rules.hpp"
+#include "sim/world/stalls.hpp"
+#include "sim/world/verdict.hpp"
+
+namespace lockstep::sim::programs {
+namespace {
+
+struct SuccessCount {
+  std::uint64_t all = 0, sent = 0, ok = 0;
+  std::map<std::string, std::uint64_t> errors;
+
+  void add(const HistoryOperation& operation) {
+    ++all;
+    if (operation.reason == "never sent") return;
+    ++sent;
+    if (operation.outcome == HistoryOperation::Outcome::ok)
+      ++ok;
+    else if (!operation.reason.empty())
+      ++errors[operation.reason];
+  }
+  [[nodiscard]] std::string usual_error() const {
+    if (errors.empty()) return {};
+    const auto count = [](const auto& entry) { return entry.second; };
+    return " (most often " + std::ranges::max_element(errors, {}, count)->first + ")";
+  }
+};
+
+class HistoryJudge {
+ public:
+  HistoryJudge(const ClientContext& context, const ClientHistory& history,
+               std::vector<Violation>& violations, Outcome& outcome)
+      : context_(context), history_(history), violations_(violations), outcome_(outcome) {
+    for (const HistoryOperation& one : std::span(operations_).first(history.first_final)) {
+      total_.add(one);
+      by_verb_[one.verb].add(one);
+      if (is_standard_write(one.verb)) writes_.add(one);
+    }
+  }
+
+  void check_final_reads() {
+    std::map<std::string_view, std::vector<const HistoryOperation*>> keys;
+    for (const HistoryOperation& one : operations_) keys[one.key].push_back(&one);
+    std::map<std::uint64_t, const HistoryOperation*> lost;  // the read that lacks each write
+    std::optional<Violation> unwritten;
+    for (const auto& [key, by_server] : final_.reads()) {
+      for (const auto& [server, place] : by_server) {
+        const HistoryOperation& read = operations_[place];
+        const FinalReadFindings findings = check_final_read(keys[key], read, is_set_);
+        // The last overwrite would have replaced the writes before it anyway.
+        for (auto write = findings.lost.rbegin(); write != findings.lost.rend(); ++write) {
+          lost.emplace((*write)->id, &read);
+          if (!(*write)->is("add") && !(*write)->is("append")) break;
+        }
+        if (findings.unwritten && !unwritten)
+          unwritten = unwritten_violation(*findings.unwritten, read, keys[key]);
+      }
+    }
+    if (unwritten) violations_.push_back(*unwritten);
+    if (!lost.empty()) report_loss(lost);
+    list_final_reads();
+    if (unwritten && !is_set_ && lost.empty())
+      doubt({"lost write"}, "a final read returned an unwritten value", "check the client");
+    const std::vector<std::string> disputed = final_.disputed_keys(operations_);
+    if (!disputed.empty() && lost.empty()) {
+      outcome_.reasons.push_back(fmt::format(
+          "warning: the nodes still disagree on the key {} when the run ends", disputed.front()));
+    }
+  }
+
+  void check_linearizability(std::uint64_t search_steps) {
+    std::vector<HistoryOperation> registers;
+    for (const HistoryOperation& one : operations_) {
+      if (!is_set_ && is_standard_operation(one.verb)) registers.push_back(one);
+    }
+    if (!registers.empty()) {
+      return judge_history(scenario_.expect, registers, history_.ended, violations_, outcome_,
+                           search_steps);
+    }
+    doubt({"linearizability"}, "the workload has no registers",
+          "use put or append, or set expect.linearizable to false",
+          scenario_.expect.linearizable == true);
+  }
+
+  void check_recovery() {
+    outcome_.checks.judged("recovery");
+    if (const auto& failure = final_.failure()) return report_final_failure(*failure);
+    if (!final_.has_ended()) return doubt_final_phase({"recovery"});
+    const auto& bound = scenario_.expect.recovers_within;
+    if (!bound) return;
+    const auto workload = std::span(operations_).first(history_.first_final);
+    // A client may still be waiting for an operation that a fault has swallowed.
+    const Duration allowance = scenario_.workload.timeout + scenario_.workload.backoff.high;
+    for (const Stall& stall :
+         find_stalls(scenario_, {workload.begin(), workload.end()}, history_.healthy_since,
+                     Instant() + scenario_.duration, *bound)) {
+      if (!stall.verb.empty() && !is_standard_operation(stall.verb)) continue;
+      if (!stall.is_systematic || stall.length <= *bound + allowance) {
+        doubt({"recovery"}, stall.text() + ", which their timeouts may explain",
+              "lower workload.timeout and workload.backoff", false);
+        continue;
+      }
+      return violations_.push_back(
+          {"recovery",
+           fmt::format("{}, although no fault was in effect; the limit is {}", stall.text(),
+                       to_text(*bound)),
+           nobody, stall.from + *bound});
+    }
+  }
+
+  void check_evidence() {
+    const Ratio least = context_.settings.min_success;
+    if (total_.ok == 0 || total_.ok * least.denominator < total_.all * least.numerator) {
+      return undecided(fmt::format(
+          "only {} of {} operations succeeded{}, which is too few to judge; check the client, make "
+          "the faults milder, or lower config.client.min_success",
+          total_.ok, total_.all, total_.usual_error()));
+    }
+    for (const auto& [verb, count] : by_verb_) {
+      if (count.sent < 5 || count.ok > 0) continue;
+      undecided(
+          fmt::format("none of {} '{}' operations succeeded{}; check the client, or remove "
+                      "the operation from workload.mix",
+                      count.sent, verb, count.usual_error()));
+    }
+  }
+
+ private:
+  void undecided(std::string reason) {
+    if (outcome_.verdict == RunVerdict::pass) outcome_.verdict = RunVerdict::undecided;
+    outcome_.reasons.push_back(std::move(reason));
+  }
+
+  // If `is_needed`, the run is undecided unless the first rule is switched off.
+  void doubt(const std::vector<std::string>& rules, const std::string& reason,
+             const std::string& remedy, bool is_needed = true) {
+    for (const std::string& rule : rules) outcome_.checks.skipped(rule, reason, remedy);
+    // Without any success, check_evidence() has said it all.
+    if (is_needed && total_.ok > 0 && !is_ignored(scenario_, rules.front()))
+      undecided(not_checked_text(rules, reason, remedy));
+  }
+
+  void doubt_final_phase(const std::vector<std::string>& rules) {
+    if (total_.ok == 0) return doubt(rules, "no operation succeeded", "check the client");
+    const auto& failure = final_.failure();
+    if (!failure) return doubt(rules, "the run ended early", "see the other reasons");
+    doubt(rules, "a final read kept failing (" + operations_[failure->last].reason + ")",
+          "raise config.recovery_timeout if the servers need longer");
+  }
+
+  void list_final_reads() {
+    const std::vector<std::string> rules{"lost write", "unwritten value"};
+    const auto is_own = [](const auto& entry) { return !is_standard_operation(entry.first); };
+    if (!final_.has_all_reads()) {
+      doubt_final_phase(rules);
+    } else if (writes_.ok == 0) {
+      doubt(rules, "no write succeeded" + writes_.usual_error(),
+            "add writes to the workload, or make the faults milder",
+            writes_.all > 0 || std::ranges::none_of(by_verb_, is_own));
+    } else if (final_.reads().empty()) {
+      doubt(rules, "the client does not read", "give it a 'get'");
+    } else {
+      for (const std::string& rule : rules) outcome_.checks.judged(rule);
+    }
+  }
+
+  [[nodiscard]] NodeId node_of(const HistoryOperation& operation) const {
+    return context_.asked.at(operation.id);
+  }
+  [[nodiscard]] std::string read_text(const HistoryOperation& read) const {
+    return fmt::format("the final read #{} of {} through {}", read.id, read.key,
+                       display_name(node_of(read)));
+  }
+
+  [[nodiscard]] Violation unwritten_violation(
+      const std::string& value, const HistoryOperation& read,
+      const std::vector<const HistoryOperation*>& of_key) const {
+    std::string cause = "which no client wrote";
+    for (const HistoryOperation* one : of_key) {
+      if (one->outcome != HistoryOperation::Outcome::failed || one->value.empty()) continue;
+      if (one->is("append") ? value.find(one->value) != std::string::npos : value == one->value)
+        cause = fmt::format("although {} was reported as failed ({})", named(*one), one->reason);
+    }
+    return {"unwritten value",
+            fmt::format("{} found {}, {}", read_text(read), in_quotes(value), cause), node_of(read),
+            read.returned};
+  }
+
+  void report_loss(const std::map<std::uint64_t, const HistoryOperation*>& lost) {
+    const HistoryOperation& write =
+        *std::ranges::find(operations_, lost.begin()->first, &HistoryOperation::id);
+    const HistoryOperation& read = *lost.begin()->second;
+    const std::string found = !read.found ? "found nothing"
+                              : write.is("add") || write.is("append")
+                                  ? "lacks it"
+                                  : "found the older " + in_quotes(*read.found);
+    violations_.push_back(
+        {"lost write",
+         fmt::format("{}{} through {} was acknowledged at {}, but {} {}; {} of {} acknowledged "
+                     "writes lost",
+                     named(write), write.is("add") ? " \"" + write.value + "\"" : "",
+                     display_name(node_of(write)), to_text(write.returned), read_text(read), found,
+                     lost.size(), writes_.ok),
+         node_of(read), read.returned});
+  }
+
+  void report_final_failure(const FinalPhase::Failure& failure) {
+    const HistoryOperation& last = operations_[failure.last];
+    const bool others_answer = failure.is_read && context_.settings.reads_each_node &&
+                               !final_.reads().empty() && context_.servers.size() > 1;
+    violations_.push_back(
+        {"recovery",
+         fmt::format("the final {} of {} kept failing from {} to {}, after all faults had ended "
+                     "(#{}, {}){}",
+                     last.verb, last.key, to_text(failure.since), to_text(last.returned), last.id,
+                     last.reason,
+                     others_answer ? "; if not every node serves reads, set "
+                                     "config.client.final_reads to \"any\""
+                                   : ""),
+         node_of(last), last.returned});
+  }
+
+  const ClientContext& context_;
+  const ClientHistory& history_;
+  std::vector<Violation>& violations_;
+  Outcome& outcome_;
+  const Scenario& scenario_ = context_.scenario;
+  const std::vector<HistoryOperation>& operations_ = history_.operations;
+  const FinalPhase& final_ = history_.final_phase;
+  const bool is_set_ = context_.key_type == KeyType::set;
+  SuccessCount total_, writes_;  // without the final operations
+  std::map<std::string, SuccessCount> by_verb_;
+};
+
+}  // namespace
+
+void judge_client_history(const ClientContext& context, const ClientHistory& history,
+                          std::uint64_t search_steps, std::vector<Violation>& violations,
+                          Outcome& outcome) {
+  violations.insert(violations.end(), context.violations.begin(), context.violations.end());
+  HistoryJudge judge(context, history, violations, outcome);
+  judge.check_evidence();
+  judge.check_final_reads();
+  judge.check_linearizability(search_steps);
+  judge.check_recovery();
+}
+
+}  // namespace lockstep::sim::programs

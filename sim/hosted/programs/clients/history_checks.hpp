@@ -1,0 +1,26 @@
+// Judges the history of a run: lost writes, linearizability, recovery, and whether enough has
+// succeeded for a pass to mean something.
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "sim/hosted/programs/clients/carrier.hpp"
+#include "sim/hosted/programs/clients/final_phase.hpp"
+#include "sim/world/outcome.hpp"
+
+namespace lockstep::sim::programs {
+
+struct ClientHistory {
+  const std::vector<HistoryOperation>& operations;
+  std::size_t first_final;
+  const FinalPhase& final_phase;
+  Instant healthy_since, ended;
+};
+
+// Lists each of client_rules() in `outcome.checks`, and may make the verdict undecided.
+void judge_client_history(const ClientContext& context, const ClientHistory& history,
+                          std::uint64_t search_steps, std::vector<Violation>& violations,
+                          Outcome& outcome);
+
+}  // namespace lockstep::sim::programs

@@ -1,0 +1,151 @@
+#include "sim/hosted/programs/clients/settings.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "sim/hosted/programs/client.hpp"
+#include "sim/scenario/parse_parts.hpp"
+
+namespace lockstep::sim::programs {
+namespace {
+
+std::vector<std::string> read_own_names(Reader& client, const std::string& key,
+                                        std::vector<std::string> taken) {
+  std::vector<std::string> names;
+  const auto list = client.take(key);
+  if (!list) return names;
+  for (const Value& item : list->items()) {
+    const std::string name = item.string();
+    if (name.empty()) item.fail("the name is empty; write one");
+    if (std::ranges::count(taken, name) > 0)
+      item.fail(in_quotes(name) + " has a meaning already; list only the client's own names here");
+    names.push_back(name);
+    taken.push_back(name);
+  }
+  return names;
+}
+
+std::vector<NodeId> read_serving_nodes(Reader& client, std::uint32_t nodes) {
+  std::set<NodeId> serving;
+  if (const auto list = client.take("nodes")) {
+    for (const Value& item : list->items()) serving.insert(read_node(item, nodes));
+    if (serving.empty()) list->fail("no node serves clients; name one, or leave the key out");
+  } else {
+    for (std::uint32_t node = 1; node <= nodes; ++node) serving.insert(NodeId(node));
+  }
+  return {serving.begin(), serving.end()};
+}
+
+std::set<std::string> verbs_of_workload(const Workload& workload) {
+  std::set<std::string> verbs;
+  for (const Operation& operation : workload.script) verbs.insert(operation.verb);
+  if (workload.operations == std::uint64_t{0}) return verbs;
+  for (const auto& [verb, weight] : workload.mix) {
+    if (weight > 0) verbs.insert(verb);
+  }
+  return verbs;
+}
+
+void choose_default_mix(const ClientSettings& client, Workload& workload) {
+  workload.mix.clear();
+  for (const char* verb : {"put", "add", "append", "cas"}) {
+    if (workload.mix.empty() && client.offers(verb)) workload.mix.emplace_back(verb, 1);
+  }
+  if (workload.mix.empty() || client.offers("get")) workload.mix.emplace_back("get", 1);
+}
+
+// Without {key}, all operations reach the same object, which must then have a single name.
+void fit_to_one_key(const std::string& verb, bool sets_keys, Scenario& scenario) {
+  Workload& workload = scenario.workload;
+  if (!sets_keys) workload.keys = 1;
+  std::set<std::string> keys;
+  if (workload.operations != std::uint64_t{0}) keys = {"k1", fmt::format("k{}", workload.keys)};
+  for (const Operation& operation : workload.script) keys.insert(operation.key);
+  if (keys.size() <= 1) return;
+  throw ScenarioError(scenario.file, {}, "config.client.http." + verb,
+                      "the workload has several keys, but this template has no {key}; add it");
+}
+
+}  // namespace
+
+bool is_standard_write(std::string_view verb) {
+  return verb == "put" || verb == "cas" || verb == "delete" || verb == "append" || verb == "add";
+}
+
+KeyType key_type_of(const Workload& workload) {
+  const std::set<std::string> verbs = verbs_of_workload(workload);
+  if (verbs.contains("add")) return KeyType::set;
+  const bool is_list = verbs.contains("append") && !verbs.contains("put") && !verbs.contains("cas");
+  return is_list ? KeyType::list : KeyType::plain;
+}
+
+std::vector<std::string> client_operations() {
+  return {"put", "get", "cas", "delete", "append", "add"};
+}
+
+std::vector<std::string> client_rules() {
+  return {"lost write", "unwritten value", "linearizability", "recovery"};
+}
+
+std::shared_ptr<const ClientSettings> read_client_settings(Reader& client, std::uint32_t nodes) {
+  auto settings = std::make_shared<ClientSettings>();
+  std::vector<std::string> reserved = client_operations();
+  reserved.insert(reserved.end(), {"at", "client", "post", "headers", "setup", "cas_absent"});
+  settings->operations = read_own_names(client, "operations", reserved);
+  const bool has_program = client.has("command") || client.has("commands");
+  const auto http = client.take("http");
+  if (http && has_program) http->fail_at_key("a client has either 'http' or 'command'; remove one");
+  if (has_program) {
+    settings->program = read_program(client, nodes);
+    settings->rules = read_own_names(client, "rules", client_rules());
+    settings->is_careful = client.choice("restart", {"unknown", "timeout"}, 0) == 1;
+  } else if (http) {
+    settings->http = read_http_templates(http->object(), settings->operations);
+  }
+  if (const auto port = client.take("port"); port && port->json().is_string())
+    settings->port.name = port->string();
+  else if (port)
+    settings->port.number = static_cast<std::uint16_t>(port->integer(1, 65535));
+  settings->nodes = read_serving_nodes(client, nodes);
+  settings->routing = static_cast<ClientSettings::Routing>(
+      client.choice("routing", {"failover", "fixed", "random"}, 0));
+  settings->reads_each_node = client.choice("final_reads", {"each", "any"}, 0) == 0;
+  settings->min_success = client.ratio("min_success", settings->min_success);
+  (void)client.take("command");  // so that it is suggested for a misspelt key
+  client.finish();
+  if (!http && !has_program)
+    client.fail("add 'http' with request templates, or 'command' with a client program");
+  return settings;
+}
+
+const Program* program_of(const ClientSettings& client) {
+  return client.program ? &*client.program : nullptr;
+}
+
+void fit_workload(const ClientSettings& client, Scenario& scenario) {
+  const Json written = Json::parse(scenario.resolved).value("workload", Json::object());
+  if (!written.contains("mix") && !written.contains("preset"))
+    choose_default_mix(client, scenario.workload);
+  const std::set<std::string> verbs = verbs_of_workload(scenario.workload);
+  for (const std::string& verb : verbs) {
+    if (!client.offers(verb)) {
+      throw ScenarioError(scenario.file, {}, "config.client.http",
+                          fmt::format("the workload has '{}', but there is no such template; add "
+                                      "one, or change workload.mix",
+                                      verb));
+    }
+    if (verbs.contains("add") && (verb == "put" || verb == "cas" || verb == "append")) {
+      throw ScenarioError(
+          scenario.file, {}, "workload",
+          fmt::format("'add' needs a set, and '{}' needs a string; use only one of them", verb));
+    }
+  }
+  for (const auto& [verb, request] : client.http) {
+    if (is_standard_operation(verb) && !request.mentions("key"))
+      fit_to_one_key(verb, written.contains("keys"), scenario);
+  }
+}
+
+}  // namespace lockstep::sim::programs

@@ -1,0 +1,42 @@
+// The key `config.client` of a scenario (docs/reference/program_clients.md).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/hosted/programs/clients/http_template.hpp"
+#include "sim/hosted/programs/settings.hpp"
+
+namespace lockstep::sim::programs {
+
+struct ClientSettings {
+  enum class Routing : std::uint8_t { failover, fixed, random };
+
+  std::optional<Program> program;  // none: the built-in client uses `http`
+  HttpTemplates http;
+  Port port;                  // a name or a number; with neither, the first port of each node
+  std::vector<NodeId> nodes;  // that serve clients; not empty
+  Routing routing = Routing::failover;
+  bool reads_each_node = true;
+  Ratio min_success{5, 100};
+  bool is_careful = false;                     // the program is restarted only after a timeout
+  std::vector<std::string> operations, rules;  // its own
+
+  [[nodiscard]] bool offers(const std::string& verb) const {
+    return program || http.contains(verb);
+  }
+};
+
+// What the workload keeps under a key.
+enum class KeyType : std::uint8_t { plain, list, set };
+[[nodiscard]] KeyType key_type_of(const Workload& workload);
+
+[[nodiscard]] bool is_standard_write(std::string_view verb);
+[[nodiscard]] inline bool is_standard_operation(std::string_view verb) {
+  return verb == "get" || is_standard_write(verb);
+}
+
+}  // namespace lockstep::sim::programs

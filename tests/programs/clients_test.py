@@ -1,0 +1,116 @@
+#!/usr/bin/env python3
+"""The clients of whole programs and the checks of their history, against a store with chosen flaws.
+
+clients_test.py PROGRAM
+"""
+
+import json
+import pathlib
+import sys
+import tempfile
+
+sys.dont_write_bytecode = True
+HERE = pathlib.Path(__file__).resolve().parent
+sys.path.insert(0, str(HERE.parent / "cli"))
+
+from support import Checks, program_from_arguments  # noqa: E402
+
+PUT = {"path": "/{key}", "body": "{value}"}
+GET = {"path": "/{key}", "absent": 404}
+HTTP = {"put": PUT, "get": GET, "delete": {"path": "/{key}"}, "append": PUT,
+        "cas": {**PUT, "path": "/{key}?prev={expected}", "not_swapped": 412},
+        "cas_absent": {**PUT, "path": "/{key}?absent", "not_swapped": 412}}
+VERSIONS = {"setup": {"path": "/table"}, "put": PUT, "get": {**GET, "version": "header:ETag"},
+            "cas": {**PUT, "path": "/{key}?version={version}", "not_swapped": 412}}
+SETS = {"add": {**PUT, "path": "/{key}?add"}, "get": {**GET, "value": "body|lines"}}
+ALL = {"put": 2, "get": 3, "cas": 2, "delete": 1, "append": 1}
+UNORDERED = {"linearizable": False}
+
+
+def careless(habit, **more):
+    return {"command": ["python3", "-S", str(HERE / "clients_careless.py"), habit], **more}
+
+
+class Cases:
+    def __init__(self, program, folder):
+        self.program, self.folder, self.checks = program, folder, Checks()
+
+    def run(self, flaw, client, nodes=1, expect=None, patience="2 s", **workload):
+        scenario = {
+            "format": 1, "title": flaw, "protocol": "programs", "nodes": nodes, "duration": "2 s",
+            "config": {"command": ["python3", "-S", str(HERE / "clients_store.py"), "{name}", flaw], "ports": 8000,
+                       "recovery_timeout": patience, "client": client},
+            "workload": {"clients": 2, "rate": "30 /s", "keys": 2, "timeout": "200 ms", **workload},
+            "expect": expect or {}}
+        (self.folder / "case.json").write_text(json.dumps(scenario))
+        return self.program.run("run", "case.json", "--fabric", "loop", cwd=self.folder)
+
+    def ends(self, what, answer, verdict, *texts):
+        got = answer.verdict().get("verdict", answer.code)
+        missing = [text for text in texts if text not in answer.out + answer.err]
+        self.checks.equal((got, missing), (verdict, []), what, answer.out[-1500:] + answer.err)
+
+
+def templates(cases):
+    http = {"http": HTTP}
+    correct = cases.run("none", http, nodes=2, mix=ALL)
+    cases.ends("a correct store passes, also through redirects", correct, "pass", "0 unknown, 0 failed",
+               "lost write", "linearizability", "recovery")
+    history, = cases.folder.glob("results/runs/*/*-seed1/history.ndjson")
+    cases.checks.that('"swapped":true' in history.read_text(), "a cas swaps")
+    cases.checks.equal(cases.program.run("lin", history, "--model", "kv").code, 0, "lin accepts the history")
+    cases.ends("cas works on versions", cases.run("none", {"http": VERSIONS}, mix={"cas": 2, "get": 1}), "pass")
+    cases.ends("late replies are not misread", cases.run("late", http, mix=ALL), "pass")
+    cases.ends("keep-alive is given up", cases.run("once", http), "pass", " 2 unknown")
+
+
+def wrong_histories(cases):
+    http = {"http": HTTP}
+    cases.ends("a set loses elements", cases.run("forgets", {"http": SETS}), "violated", "lost write: #", "lacks it")
+    cases.ends("a string loses appended values", cases.run("forgets", http, mix={"append": 1}, expect=UNORDERED),
+               "violated", "lost write: #")
+    cases.ends("checks can be switched off", cases.run("forgets", http, expect={"ignore": ["lost write"], **UNORDERED}),
+               "pass", "not checked: lost write (expect.ignore)", "not checked: linearizability")
+    cases.ends("a stale read", cases.run("stale", http), "violated", "linearizability: key")
+    cases.ends("a failed write appears", cases.run("denies", {"http": {**SETS, "add": {**SETS["add"], "fail": 503}}}),
+               "violated", "unwritten value: ", "was reported as failed")
+    cases.ends("a replica that lags has lost nothing",
+               cases.run("lags", http, nodes=2, expect=UNORDERED, patience="9 s"), "pass")
+    cases.ends("a replica that never catches up has", cases.run("diverges", http, nodes=2, expect=UNORDERED),
+               "violated", "lost write: #", "through n2 found nothing")
+
+
+def missing_evidence(cases):
+    http = {"http": HTTP}
+    cases.ends("final reads fail", cases.run("dies", http), "violated", "recovery: the final get", "no leader")
+    cases.ends("no pass without that rule", cases.run("dies", http, expect={"ignore": ["recovery"]}), "undecided")
+    cases.ends("writes do not recover", cases.run("freezes", http), "violated", "recovery: the final put")
+    cases.ends("the load stalls", cases.run("stalls", http, expect={"recovers_within": "500 ms"}), "violated",
+               "recovery: no operation succeeded")
+    cases.ends("too little succeeds", cases.run("rarely", {**http, "min_success": "30%"}), "undecided", "too few")
+    cases.ends("only the leader reads", cases.run("leads", {**http, "final_reads": "any"}, nodes=2), "pass")
+    cases.ends("a verb needs a template", cases.run("none", http, mix={"add": 1}), 65, "no such template")
+
+
+def programs(cases):
+    few = {"clients": 1, "rate": "10 /s"}
+    for habit in ("times_out", "waits", "repeats"):
+        cases.ends(f"a client that {habit} raises no false alarm", cases.run("late", careless(habit), **few), "pass")
+    cases.ends("without restarts, it does", cases.run("late", careless("times_out", restart="timeout"), **few),
+               "violated")
+    cases.ends("a get needs a value", cases.run("none", careless("terse"), **few), 65, "without 'value'")
+    own = careless("waits", operations=["count"], rules=["too many"])
+    cases.ends("own rules remember across restarts", cases.run("none", own, mix={"count": 1}, operations=4, **few),
+               "violated", "too many: c1 reports", "4 calls")
+
+
+def main():
+    with tempfile.TemporaryDirectory() as folder:
+        cases = Cases(program_from_arguments(__doc__), pathlib.Path(folder))
+        for group in (templates, wrong_histories, missing_evidence, programs):
+            group(cases)
+        return cases.checks.finish()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
