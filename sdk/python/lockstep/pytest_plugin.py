@@ -23,6 +23,7 @@ from .searches import Campaign, fuzz, shrink
 
 DEFAULT_SEEDS = "1..100"
 SHRINK_SECONDS = 20
+PROGRAMS_SHRINK_SECONDS = 180  # a run of unmodified programs takes seconds
 WARNING = "lockstep warning"  # the name of a test's property, which reaches JUnit reports and pytest-xdist's controller
 OPTIONS = {
     "seeds": f"seeds of each campaign, as A..B (default: {DEFAULT_SEEDS}, or new seeds if there is a time limit)",
@@ -36,7 +37,7 @@ CONFIGURED = pytest.StashKey[dict[pathlib.Path, str]]()  # the setting that name
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addini("lockstep_scenarios", "patterns of the scenario files to run as tests", type="args")
-    parser.addini("lockstep_protocols", "patterns of the protocol files to fuzz as tests", type="args")
+    parser.addini("lockstep_protocols", "patterns of the protocol or scenario files to fuzz as tests", type="args")
     group = parser.getgroup("lockstep")
     for name, meaning in OPTIONS.items():
         parser.addini(f"lockstep_{name}", meaning)
@@ -76,7 +77,8 @@ class _Simulator:
             return Run(pathlib.Path(summary["path"]))
         text = "\n".join([f"verdict: {summary['verdict']}", *summary["reasons"]])
         if summary["violations"]:
-            self._fail(text, self._shrunk(summary["path"] if changes else scenario, summary))
+            protocol = Run(pathlib.Path(summary["path"])).manifest["protocol"]
+            self._fail(text, self._shrunk(summary["path"] if changes else scenario, summary, protocol))
         self._fail(text, _steps_and_report(summary))
 
     def fuzz(self, protocol: Place, /, **options: Any) -> Campaign:
@@ -95,7 +97,7 @@ class _Simulator:
             origin = finding.summary.get("replayed", f"seed {finding.summary['seed']}")
             parts += [f"{origin}: {finding.rule}: {finding.text}\nagain: {finding.summary['again']}"]
             if finding.summary["end"] == "violated":
-                parts.append(self._shrunk(finding, None))
+                parts.append(self._shrunk(finding, None, summary["protocol"]))
         self._fail(*parts)
 
     def _campaign_defaults(self) -> dict[str, Any]:
@@ -113,11 +115,12 @@ class _Simulator:
         summary: dict[str, Any] = json.loads(call("run", scenario, changes, "--json", out=self.out, **flags))
         return summary
 
-    def _shrunk(self, scenario: Place, original: Mapping[str, Any] | None) -> str:
+    def _shrunk(self, scenario: Place, original: Mapping[str, Any] | None, protocol: str) -> str:
         """The steps of the shrunk scenario, or those of the original if it cannot be shrunk."""
         name = pathlib.Path(os.fspath(scenario)).name.removesuffix(".json")
+        seconds = PROGRAMS_SHRINK_SECONDS if protocol == "programs" else SHRINK_SECONDS
         try:
-            small = shrink(scenario, out=self.out / f"{name}.shrunk.json", seconds=SHRINK_SECONDS)
+            small = shrink(scenario, out=self.out / f"{name}.shrunk.json", seconds=seconds)
         except UserError as error:
             summary = original or self._simulate(scenario, {}, fabric="loop")
             return f"not shrunk: {error}\n\n" + _steps_and_report(summary)

@@ -12,10 +12,12 @@
 #include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/worker_pool.hpp"
 #include "sim/program/fuzz/corpus.hpp"
+#include "sim/program/fuzz/programs.hpp"
 #include "sim/program/fuzz/shared_state_sample.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/scenario/write_json.hpp"
+#include "sim/search/fuzz/draw_programs.hpp"
 #include "sim/search/fuzz/uneven_links.hpp"
 #include "sim/search/guided/dense_scenario.hpp"
 #include "sim/search/guided/encoding.hpp"
@@ -49,11 +51,18 @@ Json answer_of(const Scenario& scenario, const Outcome& outcome) {
   return answer;
 }
 
+// The same seeds whatever else is run. A campaign of programs may be too short to have one of them.
+bool is_run_twice(const CampaignPlan& plan, std::uint64_t seed) {
+  if (!plan.programs.empty() && seed == plan.first) return plan.twice_percent > 0;
+  return mix_seed(seed, 0x7477) % 100 < plan.twice_percent;
+}
+
 // The task is "+" or "-" for RunOptions::tests_shared_state, and then a recipe or a scenario. The
 // answer is a line of JSON, and then the scenario of the run's feedback.
 std::string perform(const CampaignPlan& plan, const std::string& task) {
   std::string name = "stored", text = task.substr(1);
   bool is_observed = task.starts_with('-');  // a stored run, but not a stored finding
+  std::optional<std::string> difference;     // set if this worker also does the second run
   if (text.starts_with('[')) {
     const guided::Recipe recipe = guided::decode_recipe(Json::parse(text));
     if (plan.dies == recipe.seed) std::abort();
@@ -63,18 +72,22 @@ std::string perform(const CampaignPlan& plan, const std::string& task) {
     name = "seed-" + std::to_string(recipe.seed);
     text = write_json(scenario_of(plan, recipe));
     is_observed = recipe.method != guided::Recipe::Method::broad;
+    if (!plan.programs.empty() && is_run_twice(plan, recipe.seed)) difference.emplace();
   }
   Scenario scenario = parse_scenario(name, text);
   scenario.expect.strict = false;  // strict mode applies to the sum of the runs
   RunOptions options;
   options.keep_history = false;
-  options.search_steps = campaign_search_steps;
+  options.search_steps = plan.programs.empty() ? campaign_search_steps : program_search_steps;
   options.tests_shared_state = task.starts_with('+');
   std::optional<guided::Observer> observer;
   if (is_observed) options.observers.push_back(&observer.emplace(scenario));
   hosted::SeenEvents events(options);
-  const Outcome outcome = execute(scenario, FabricKind::loop, options);
+  const Outcome outcome = difference ? execute_twice(scenario, options, *difference)
+                                     : execute(scenario, FabricKind::loop, options);
   Json answer = answer_of(scenario, outcome);
+  if (!plan.programs.empty()) answer["warnings"] = unmodelled_in(outcome);
+  if (difference) answer["difference"] = *difference;
   answer["seen"] = NeverSeen::seen_in(scenario, outcome, events);
   guided::Feedback feedback{outcome.steps};
   if (observer) feedback.observation = observer->observation();
@@ -150,8 +163,7 @@ class Campaign {
         events_(events),
         result_(plan.protocol),
         pool_([&plan](const std::string& task) { return perform(plan, task); }, plan.jobs,
-              {.patience = plan.patience, .time_limit = plan.patience * slow_run_factor},
-              host_of(plan)),
+              worker_limits(plan.patience, !plan.programs.empty()), host_of(plan)),
         next_(plan.first) {
     if (!is_guided(plan)) return;
     const hosted::Definition& definition = *protocol_named(plan.protocol).format.definition;
@@ -174,18 +186,20 @@ class Campaign {
   // REQUIRES: replay_corpus() was called.
   CampaignResult run() {
     const bool has_seeds = plan_.part != CampaignPlan::Part::replays;
+    const bool is_dear = !plan_.programs.empty();  // so no run waits in a queue
+    const std::size_t wanted = is_dear ? plan_.jobs : pool_.wanted();
     while (has_seeds && !result_.interrupted) {
-      while (pool_.open() < pool_.wanted() && (!guide_ || guide_->ready()) && more())
+      while (pool_.open() < wanted && (!guide_ || guide_->ready()) && more())
         give(first_run(next_recipe()));
       if (pool_.open() == 0) break;
       if (const auto answer = pool_.take(std::chrono::milliseconds(200)))
-        guide_ || plan_.corpus ? take_in_order(*answer) : take(*answer);
+        guide_ || plan_.corpus || is_dear ? take_in_order(*answer) : take(*answer);
       result_.interrupted = NotesInterrupts::came();
       result_.wall_seconds = seconds_since_start();
-      if (result_.interrupted) break;
+      if (result_.interrupted || (is_dear && result_.findings >= plan_.most_findings)) break;
       if (events_.tick) events_.tick(result_);
     }
-    if (has_seeds) list_liveness();
+    if (has_seeds && !is_dear) list_liveness();
     result_.strict = plan_.strict;
     return std::move(result_);
   }
@@ -298,10 +312,6 @@ class Campaign {
     runs_.emplace(++numbers_, run);
     pool_.give(numbers_, (run.tests_shared_state ? "+" : "-") + guided::encode(run.recipe).dump());
   }
-  // The same seeds whatever else is run.
-  [[nodiscard]] bool is_run_twice(std::uint64_t seed) const {
-    return mix_seed(seed, 0x7477) % 100 < plan_.twice_percent;
-  }
   void report(const guided::Recipe& recipe, RunEnd end) {
     ++result_.findings;
     if (events_.found) events_.found({recipe.seed, std::move(end), seconds_since_start(), recipe});
@@ -334,7 +344,10 @@ class Campaign {
     const RunEnd end = end_from(answer, told);
     result_.timed_out += answer.progressing ? 1 : 0;
     if (run.digest && answer.progressing) return;
-    if (run.digest) return take_second(run, answered, told);
+    if (run.digest) {
+      const bool is_same = answered && told.at("digest") == *run.digest;
+      return count_second(run, is_same, differing_end(answered));
+    }
     ++result_.runs;
     if (answered) add(told);
     if (guide_) learn(run.recipe, feedback_in(answer, told));
@@ -346,8 +359,11 @@ class Campaign {
       }
     }
     if (end.finding()) report(run.recipe, end);
-    if (answered && is_run_twice(run.recipe.seed))
-      give({run.recipe, told.at("digest").get<std::uint64_t>(), run.tests_shared_state});
+    if (!answered || !is_run_twice(plan_, run.recipe.seed)) return;
+    if (!told.contains("difference"))
+      return give({run.recipe, told.at("digest").get<std::uint64_t>(), run.tests_shared_state});
+    const auto difference = told.at("difference").get<std::string>();
+    count_second(run, difference.empty(), {RunEnd::Kind::differs, "digest", difference, "digest"});
   }
 
   void learn(const guided::Recipe& recipe, guided::Feedback feedback) {
@@ -356,10 +372,11 @@ class Campaign {
     guide_->add(recipe, std::move(feedback));
   }
 
-  void take_second(const Run& run, bool answered, const Json& told) {
+  void count_second(const Run& run, bool is_same, RunEnd otherwise) {
     ++result_.twice;
-    if (answered && told.at("digest") == *run.digest) return;
-    report(run.recipe, differing_end(answered));
+    if (is_same) return;
+    ++result_.differed;
+    report(run.recipe, std::move(otherwise));
   }
 
   void add(const Json& told) {
@@ -398,6 +415,8 @@ class Campaign {
 
 Json generated_scenario(const CampaignPlan& plan, std::uint64_t seed) {
   const Protocol& protocol = protocol_named(plan.protocol);
+  if (!plan.programs.empty())
+    return draw_program_faults(*plan.base, plan.programs, seed, plan.budget);
   if (plan.byzzfuzz) return draw_byzzfuzz(protocol, plan.base, *plan.byzzfuzz, seed, plan.budget);
   if (!plan.base && plan.budget == Budget::majority && tests_uneven_links(protocol, seed))
     return draw_uneven_links(protocol, seed);

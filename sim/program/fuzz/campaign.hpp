@@ -52,6 +52,7 @@ struct CampaignPlan {
   bool strict = false;  // a check that no run judged makes the campaign undecided
   Corpus* corpus = nullptr;  // is replayed before the first seed, and gets the new runs
   Part part = Part::whole;
+  std::string programs = {};  // the file of `base`, if it is a scenario of unmodified programs
 };
 
 struct Finding {
@@ -85,6 +86,7 @@ struct CampaignResult {
   bool strict = false;  // as in the plan
   std::vector<std::pair<std::uint64_t, std::uint64_t>> shards = {};  // first and last seeds
   std::string incomplete = {};  // says which shards are missing; the campaign then cannot pass
+  std::uint64_t differed = 0;   // of the runs in `twice`
 };
 
 // Whether the scenario of a seed depends on the campaign's earlier runs (sim/search/guided).

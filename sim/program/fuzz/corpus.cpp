@@ -10,6 +10,7 @@
 
 #include "core/base/digest.hpp"
 #include "sim/program/common/whole_files.hpp"
+#include "sim/program/fuzz/programs.hpp"
 #include "sim/program/fuzz/stored_scenario.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/search/fuzz/pretty.hpp"
@@ -86,7 +87,7 @@ void delete_corpus_file(const std::string& file) {
 
 Corpus::Corpus(const fs::path& folder, const CampaignPlan& plan, bool writes)
     : plan_(plan),
-      folder_(folder / plan.protocol),
+      folder_(folder / folder_of_findings(plan)),
       findings_folder_(folder_ / "findings"),
       runs_folder_(folder_ / runs_folder_name(plan)),
       writes_(writes) {

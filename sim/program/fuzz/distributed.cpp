@@ -53,7 +53,9 @@ std::string shard_script(const CampaignPlan& plan, const FuzzFlags& flags,
 exec {} fuzz {} --seeds "$seeds" --jobs "$2" --shard-result {}/"$1".json --twice {} --patience {})",
       shell_word(own_path()), shell_word(flags.protocol), shell_word(folder), flags.twice,
       flags.patience);
-  if (plan.time) script += fmt::format(" --minutes {}", flags.minutes.value_or(1));
+  if (plan.time)
+    script += fmt::format(" --minutes {}",
+                          flags.minutes.value_or(static_cast<double>(plan.time->count()) / 60));
   for (const auto& [flag, value] :
        {std::pair{"--stop-at", flags.stop_at}, std::pair{"--dies-at", flags.dies},
         std::pair{"--hangs-at", flags.hangs}}) {

@@ -8,6 +8,7 @@
 
 #include "sim/program/common/own_command.hpp"
 #include "sim/program/fuzz/corpus.hpp"
+#include "sim/program/fuzz/programs.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/search/fuzz/anchor.hpp"
 #include "sim/search/fuzz/pretty.hpp"
@@ -48,7 +49,7 @@ std::string Findings::save(const Finding& finding) const {
   if (flags_.no_write) return "";
   const Json scenario = scenario_of(plan_, finding);
   if (scenario.is_null()) return "";
-  const fs::path folder = fs::path(flags_.out) / plan_.protocol;
+  const fs::path folder = fs::path(flags_.out) / folder_of_findings(plan_);
   require_writable(folder);
   const std::string name = finding.stored_file.empty()
                                ? fmt::format("seed-{}", finding.seed)

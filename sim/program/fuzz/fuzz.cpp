@@ -21,12 +21,14 @@
 #include "sim/program/fuzz/distributed.hpp"
 #include "sim/program/fuzz/findings.hpp"
 #include "sim/program/fuzz/flags.hpp"
+#include "sim/program/fuzz/programs.hpp"
 #include "sim/program/fuzz/shard_result.hpp"
 #include "sim/program/fuzz/summary.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/program/words.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/scenario/program_files.hpp"
 #include "sim/search/fuzz/anchor.hpp"
 #include "sim/search/fuzz/pretty.hpp"
 #include "sim/world/byzantine/declaration.hpp"
@@ -145,6 +147,7 @@ void add_settings(const FuzzFlags& flags, const ProtocolFormat& format, Campaign
   std::erase_if(settings.overrides, [&](const auto& one) {
     return plan.base && !one.first.starts_with("expect") && !one.first.starts_with("calm");
   });
+  if (!plan.programs.empty()) settings.overrides.clear();
   if (plan.base || !settings.overrides.empty()) {
     CampaignPlan trial = plan;
     trial.settings.attempts = 300;
@@ -160,23 +163,32 @@ void add_settings(const FuzzFlags& flags, const ProtocolFormat& format, Campaign
 
 CampaignPlan plan_of(const FuzzFlags& flags) {
   CampaignPlan plan;
-  const ProtocolFormat& format = format_to_fuzz(flags.protocol);
-  if (flags.from.empty() && !flags.shard_result) warn_of_skipped_requests(format);
+  const bool is_file = is_scenario_file(flags.protocol);
+  if (is_file && !flags.from.empty())
+    throw BadUsage("--from: " + flags.protocol + " is a scenario already; omit the flag");
+  const std::string& file = is_file ? flags.protocol : flags.from;
+  const ProtocolFormat& format =
+      is_file ? *load_scenario(file, read_overrides(flags)).format : format_to_fuzz(flags.protocol);
+  if (runs_programs(format)) plan.programs = file;
+  if (plan.programs.empty() && !protocol_named(format.name).attacks)
+    throw BadUsage("PROTOCOL: the fuzzer has no generator for " + format.name +
+                   "; use run or sweep");
+  if (file.empty() && !flags.shard_result) warn_of_skipped_requests(format);
   plan.protocol = format.name;
   plan.written = {{"protocol", flags.protocol}};
   plan.budget = flags.budget == "none" ? Budget::none : Budget::majority;
-  if (!flags.from.empty()) {
-    const Scenario base = load_scenario(flags.from, read_overrides(flags));
+  if (!file.empty()) {
+    const Scenario base = load_scenario(file, read_overrides(flags));
     if (base.format != &format) {
       const std::string& own = base.format->program.empty() ? base.protocol : base.format->program;
-      throw ScenarioError(
-          flags.from, {}, "protocol",
-          "is " + own + "; call " + own_command() + " fuzz " + command_argument(own));
+      throw ScenarioError(file, {}, "protocol",
+                          "is " + own + "; call " + own_command() + " fuzz " +
+                              command_argument(own == programs_protocol_name ? file : own));
     }
     require_loop(base);
     plan.strict = base.expect.strict;
     plan.written = Json::parse(base.resolved);
-    plan.base = anchored(plan.written, flags.from);
+    plan.base = anchored(plan.written, file);
   }
   if (flags.seeds.empty()) {
     plan.first = fresh_seed();
@@ -191,7 +203,7 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
   if (flags.minutes) {
     plan.time = std::chrono::seconds(static_cast<std::int64_t>(*flags.minutes * 60));
   } else if (plan.last == UINT64_MAX) {
-    plan.time = std::chrono::minutes(1);
+    plan.time = std::chrono::minutes(plan.programs.empty() ? 1 : program_campaign_minutes);
   }
   read_strategies(flags.without, plan);
   const auto is_strict = [](const auto& one) {
@@ -205,6 +217,7 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
   plan.dies = flags.dies;
   plan.hangs = flags.hangs;
   if (flags.shard_result) plan.part = CampaignPlan::Part::seeds;
+  if (!plan.programs.empty()) find_start_of_service(plan);
   return plan;
 }
 
@@ -230,9 +243,8 @@ class Ticker {
   }
   [[nodiscard]] std::string text(const CampaignResult& result) const {
     const double wall = result.wall_seconds, runs = static_cast<double>(result.runs);
-    std::string line =
-        fmt::format("{} runs, {:.0f} runs/s, {:.0f} simulated seconds/s, {} found", result.runs,
-                    runs / wall, result.simulated_seconds / wall, result.findings);
+    std::string line = fmt::format("{} runs, {}, {} found", result.runs, speed_text(plan_, result),
+                                   result.findings);
     if (const double left = seconds_left(result, runs / wall); left >= 0)
       line += fmt::format(", {:.0f} s to go", left);
     return line;
@@ -308,10 +320,10 @@ int fuzz(const FuzzFlags& flags) {
   }
   if (flags.print) return print_scenario(plan, flags);
   if (flags.shard_result) return fuzz_shard(plan, *flags.shard_result);
-  if (!flags.no_write) require_writable(fs::path(flags.out) / plan.protocol);
+  if (!flags.no_write) require_writable(fs::path(flags.out) / folder_of_findings(plan));
   if (!flags.json) {
-    fmt::print("fuzz {}: seeds {}..{}\n", plan.protocol, plan.first,
-               plan.last == UINT64_MAX ? "" : std::to_string(plan.last));
+    fmt::print("fuzz {}: seeds {}..{}\n", plan.programs.empty() ? plan.protocol : plan.programs,
+               plan.first, plan.last == UINT64_MAX ? "" : std::to_string(plan.last));
     std::fflush(stdout);
   }
   Findings findings(plan, flags);
@@ -320,7 +332,7 @@ int fuzz(const FuzzFlags& flags) {
     Ticker ticker(plan);
     ProgressLog log;
     if (!flags.no_write)
-      log = {fs::path(flags.out) / plan.protocol / progress_log_name,
+      log = {fs::path(flags.out) / folder_of_findings(plan) / progress_log_name,
              fmt::format("fuzz from seed {}", plan.first)};
     CampaignEvents events;
     events.found = [&](const Finding& finding) {
@@ -335,6 +347,7 @@ int fuzz(const FuzzFlags& flags) {
                                      : run_distributed_campaign(plan, flags, events);
     log.end(fmt::format("{} runs, {} found", result->runs, result->findings));
   }
+  if (!plan.programs.empty()) complete_checks(plan, *result);
   if (corpus) corpus->save();
   const CampaignSummary summary{plan, *result, findings.found(), flags.settings};
   fmt::print("{}", flags.json ? summary.json().dump() + "\n" : summary.text());
@@ -375,13 +388,17 @@ Word fuzz_word() {
     if (!names_program(text)) return take_name(text);
     flags.protocol = text;
   };
-  word.argument("PROTOCOL", protocol,
-                fmt::format("{}, or a program such as ring.py", fmt::join(attacked, ", ")));
+  word.argument(
+      "PROTOCOL", protocol,
+      fmt::format(
+          "{}; a program such as ring.py; or a scenario file, such as one of unmodified programs",
+          fmt::join(attacked, ", ")));
   word.flag(
       "--seeds A..B", flags.seeds,
       "inclusive range of seeds; A.. continues until the time limit (default: new random seeds)");
-  word.flag("--minutes N", within(flags.minutes, 0.01, 100'000.0),
-            "time limit (default: 1, unless --seeds has an upper end)");
+  word.flag(
+      "--minutes N", within(flags.minutes, 0.01, 100'000.0),
+      "time limit (default: 1, or 5 for unmodified programs, unless --seeds has an upper end)");
   word.flag("--jobs N", within(flags.jobs, 1, 1024),
             "number of worker processes; with --engine parallel, per host, and one per core unless "
             "set; with --engine slurm, per task");

@@ -19,6 +19,7 @@ std::vector<std::string> own_conditions(const Protocol& protocol) {
   if (protocol.format.definition) return protocol.format.definition->description().coverage;
   std::vector<std::string> names = protocol.format.witnesses;
   for (const std::string& name : with_those_of_the_world({}, true)) std::erase(names, name);
+  if (!protocol.attacks) return names;
   for (const Unreachable& known : protocol.attacks->unreachable) std::erase(names, known.witness);
   return names;
 }

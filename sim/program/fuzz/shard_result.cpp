@@ -12,11 +12,9 @@ namespace lockstep::sim {
 namespace {
 
 constexpr std::pair<const char*, std::uint64_t CampaignResult::*> shard_counts[] = {
-    {"runs", &CampaignResult::runs},
-    {"twice", &CampaignResult::twice},
-    {"undecided", &CampaignResult::undecided},
-    {"findings", &CampaignResult::findings},
-    {"timed_out", &CampaignResult::timed_out}};
+    {"runs", &CampaignResult::runs},         {"twice", &CampaignResult::twice},
+    {"differed", &CampaignResult::differed}, {"undecided", &CampaignResult::undecided},
+    {"findings", &CampaignResult::findings}, {"timed_out", &CampaignResult::timed_out}};
 constexpr std::pair<const char*, double CampaignResult::*> shard_sums[] = {
     {"simulated_seconds", &CampaignResult::simulated_seconds},
     {"messages", &CampaignResult::messages},

@@ -4,23 +4,30 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <map>
 
+#include "sim/base/process/programs.hpp"
 #include "sim/hosted/isolation/shared_state_check.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/interrupts.hpp"
+#include "sim/program/common/own_command.hpp"
 #include "sim/program/common/progress_log.hpp"
 #include "sim/program/common/worker_pool.hpp"
 #include "sim/program/fuzz/campaign.hpp"
+#include "sim/program/fuzz/programs.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/program/results/tables/kept_scenario.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/program/words.hpp"
 #include "sim/scenario/capacities.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/scenario/program_files.hpp"
 #include "sim/search/fuzz/anchor.hpp"
+#include "sim/search/fuzz/draw_programs.hpp"
 #include "sim/search/fuzz/pretty.hpp"
 #include "sim/search/fuzz/shrink.hpp"
 #include "sim/search/fuzz/shrink_edits.hpp"
+#include "sim/search/fuzz/shrink_programs.hpp"
 #include "sim/search/fuzz/shrink_rounds.hpp"
 #include "sim/world/trace/json_text.hpp"
 
@@ -35,6 +42,7 @@ struct ShrinkFlags {
   unsigned jobs = 1;
   std::uint64_t seconds = 60, patience = 10;
   bool json = false;
+  std::vector<std::string> given;  // the names of the flags on the command line
 };
 
 Json json_of(const RunEnd& end) {
@@ -54,16 +62,21 @@ std::string try_scenario(const std::string& task) {
   const Scenario scenario = parse_scenario("candidate", task.substr(1));
   RunOptions options;
   options.tests_shared_state = task.starts_with('+');
-  options.search_steps = campaign_search_steps;
+  options.search_steps =
+      runs_programs(*scenario.format) ? program_search_steps : campaign_search_steps;
   const Outcome outcome = execute(scenario, FabricKind::loop, options);
   Json ends = Json::array(), broke = Json::array(), history = Json::array();
   for (const RunEnd& end : ends_of(outcome, scenario.format)) ends.push_back(json_of(end));
   for (const Violation& violation : outcome.violations) broke.push_back(violation.at.ns());
   for (const HistoryOperation& o : outcome.history) {
     history.push_back({o.client.value(), o.verb, o.key, o.value,
-                       o.expected ? Json(*o.expected) : Json(), o.invoked.ns(), o.reason});
+                       o.expected ? Json(*o.expected) : Json(), o.invoked.ns(), o.reason, o.id,
+                       o.returned.ns(), static_cast<int>(o.outcome)});
   }
-  return json_text({{"ends", ends}, {"broke", broke}, {"history", history}});
+  return json_text({{"ends", ends},
+                    {"broke", broke},
+                    {"history", history},
+                    {"digest", digest_text(outcome.digest)}});
 }
 
 HistoryOperation operation_from(const Json& told) {
@@ -75,6 +88,9 @@ HistoryOperation operation_from(const Json& told) {
   if (!told[4].is_null()) o.expected = told[4].get<std::string>();
   o.invoked = Instant(told[5].get<std::int64_t>());
   o.reason = told[6].get<std::string>();
+  o.id = told[7].get<std::uint64_t>();
+  o.returned = Instant(told[8].get<std::int64_t>());
+  o.outcome = static_cast<HistoryOperation::Outcome>(told[9].get<int>());
   return o;
 }
 
@@ -97,10 +113,12 @@ std::string count_text(const Json& scenario) {
 // Runs candidates in processes of their own, several at a time, and knows which rule must break.
 class Laboratory {
  public:
-  Laboratory(const ShrinkFlags& flags, ProgressLog log)
-      : patience_(flags.patience),
+  Laboratory(const ShrinkFlags& flags, ProgressLog log, bool of_programs)
+      : of_programs_(of_programs),
+        patience_(flags.patience),
         time_limit_(std::max(patience_ * slow_run_factor, std::chrono::seconds(flags.seconds))),
-        pool_(try_scenario, flags.jobs, {.patience = patience_, .time_limit = time_limit_}),
+        pool_(try_scenario, flags.jobs, worker_limits(patience_, of_programs)),
+        most_open_(of_programs ? flags.jobs : pool_.wanted()),
         until_(Clock::now() + std::chrono::seconds(flags.seconds)),
         log_(std::move(log)) {}
   ~Laboratory() { log_.end(state()); }
@@ -133,25 +151,33 @@ class Laboratory {
     pool_.clear();
     pool_.set_time_limit(candidate_limit());
     std::vector<int> same(candidates.size(), -1);
+    std::map<std::size_t, Seen> wanted;
     std::size_t given = 0, known = 0;
     while (known < candidates.size() && !expired()) {
-      while (given < candidates.size() && pool_.open() < pool_.wanted())
+      while (given < candidates.size() && pool_.open() < most_open_)
         pool_.give(given, task_for(candidates[given])), ++given;
       const auto answer = take();
       if (!answer) continue;
-      same[answer->number] = is_wanted(seen(*answer)) ? 1 : 0;
+      Seen found = seen(*answer);
+      same[answer->number] = is_wanted(found) ? 1 : 0;
+      if (is_wanted(found)) wanted[answer->number] = std::move(found);
       for (; known < candidates.size() && same[known] >= 0; ++known) {
         if (same[known] == 0) continue;
         smallest_ = count_text(candidates[known]);
+        if (of_programs_) latest_ = {candidates[known], std::move(wanted[known]), latest_.took};
         return known;
       }
     }
     return std::nullopt;
   }
 
+  Seen recall_or_run(const Json& scenario) {
+    return scenario == latest_.scenario ? latest_.seen : run(scenario);
+  }
+
   std::optional<Look> look(const Json& scenario) {
     if (expired()) return std::nullopt;
-    const Seen found = scenario == latest_.scenario ? latest_.seen : run(scenario);
+    const Seen found = recall_or_run(scenario);
     if (found.answer.is_null()) return std::nullopt;
     Look look;
     for (const Json& told : found.answer.at("history"))
@@ -160,6 +186,7 @@ class Laboratory {
     for (std::size_t i = 0; i < found.ends.size() && i < broke.size(); ++i) {
       if (found.ends[i].fingerprint == wanted_) {
         look.broke = Instant(broke[i].get<std::int64_t>());
+        look.text = found.ends[i].text;
         break;
       }
     }
@@ -190,6 +217,10 @@ class Laboratory {
 
   std::optional<WorkerAnswer> take() {
     log_.note([this] { return state(); });
+    if (of_programs_ && Clock::now() >= next_line_) {
+      fmt::print(stderr, "{}\n", state());
+      next_line_ = Clock::now() + between_lines;
+    }
     return pool_.take(std::chrono::milliseconds(200));
   }
 
@@ -211,14 +242,18 @@ class Laboratory {
     return found;
   }
 
+  static constexpr std::chrono::seconds between_lines{10};  // of progress
+
   NotesInterrupts notes_;
+  bool of_programs_;
   std::chrono::seconds patience_, time_limit_;
   WorkerPool pool_;
-  Clock::time_point until_;
+  std::size_t most_open_;
+  Clock::time_point until_, next_line_ = Clock::now() + between_lines;
   ProgressLog log_;
   std::string wanted_, smallest_;
   std::uint64_t runs_ = 0;
-  Run latest_{};  // of run()
+  Run latest_{};  // of run(), and for programs also the latest accepted candidate
 };
 
 // The end to keep: that of the given rule, or else the first one that makes the run fail. If the
@@ -274,17 +309,56 @@ void write(const fs::path& path, const Json& scenario) {
     throw OutputError(fmt::format("{}: cannot write; choose another with --out", path.string()));
 }
 
-int shrink_file(const ShrinkFlags& flags) {
-  const Scenario loaded = load_named(flags.file);
-  require_loop(loaded);
-  const Json scenario = Json::parse(loaded.resolved);
-  const fs::path path = path_of(flags, loaded);
-  Laboratory laboratory(flags, {path.string() + ".log", "shrink"});
-  const auto start = Clock::now();
-  Json plain = anchored(scenario, loaded.file);
+// The scenario that the search starts from.
+Json plain_scenario(const Json& scenario, const std::string& file) {
+  Json plain = anchored(scenario, file);
   for (const char* key : {"violates", "sometimes"}) {
     if (plain.contains("expect")) plain["expect"].erase(key);
   }
+  if (!runs_programs(plain)) return plain;
+  for (const char* key : {"fuzz", "sweep"}) plain.erase(key);
+  if (plain.contains("expect")) plain["expect"].erase("sweep");
+  plain.emplace("faults", Json::array());
+  return plain;
+}
+
+Json smallest_scenario(const Json& plain, const RunEnd& end, Laboratory& laboratory) {
+  const Trial trial{[&](const std::vector<Json>& some) { return laboratory.first_same(some); },
+                    [&](const Json& one) { return laboratory.look(one); },
+                    [&] { return laboratory.expired(); }};
+  if (runs_programs(plain))
+    return shrink_programs(plain, trial, end.rule == "recovery" || end.rule == "restart");
+  const Json bare = stripped(plain, end);
+  const bool again = bare == plain || laboratory.wanted_of(laboratory.run(bare));
+  return again ? shrink(bare, trial, rests_on_recovery(plain, end.rule)) : plain;
+}
+
+// Runs the written file as a user would, which also writes the report. Returns the run's summary,
+// or null after saying why the run was not the same.
+Json confirm_with_report(const fs::path& path, const Json& digest) {
+  const Json summary = Json::parse(
+      output_of_self({"run", "--fabric", "loop", "--json", "--", path.string()}), nullptr, false);
+  if (!summary.is_object())
+    throw OutputError(path.string() + ": the scenario was written, but its report was not");
+  if (summary.at("digest") == digest) return summary;
+  fmt::print(stderr,
+             "{0}: the failure does not repeat exactly; find the first bytes that differ with {1} "
+             "run {2} --twice\n",
+             path.string(), own_command(), command_argument(path.string()));
+  return nullptr;
+}
+
+int shrink_file(ShrinkFlags flags) {
+  const Scenario loaded = load_named(flags.file);
+  require_loop(loaded);
+  const Json scenario = Json::parse(loaded.resolved);
+  const bool of_programs = runs_programs(scenario);
+  if (of_programs && std::ranges::count(flags.given, "--seconds") == 0) flags.seconds = 600;
+  if (of_programs && std::ranges::count(flags.given, "--patience") == 0) flags.patience = 60;
+  const fs::path path = path_of(flags, loaded);
+  Laboratory laboratory(flags, {path.string() + ".log", "shrink"}, of_programs);
+  const auto start = Clock::now();
+  const Json plain = plain_scenario(scenario, loaded.file);
   const std::string rule = flags.rule.empty() ? loaded.expect.violates : flags.rule;
   const auto original = laboratory.run(plain);
   const auto first = choose(original, rule, loaded.expect.may_violate);
@@ -296,15 +370,9 @@ int shrink_file(const ShrinkFlags& flags) {
     return exit_undecided;
   }
   laboratory.look_for(first->fingerprint);
-  const bool recovery = rests_on_recovery(plain, first->rule);
-  const Json bare = stripped(plain, *first);
-  const bool again = bare == plain || laboratory.wanted_of(laboratory.run(bare));
-  const Trial trial{[&](const std::vector<Json>& some) { return laboratory.first_same(some); },
-                    [&](const Json& one) { return laboratory.look(one); },
-                    [&] { return laboratory.expired(); }};
-  const Json small = again ? shrink(bare, trial, recovery) : plain;
+  const Json small = smallest_scenario(plain, *first, laboratory);
   if (laboratory.interrupted()) throw Interrupted();
-  const auto repeated = laboratory.run(small);
+  const auto repeated = of_programs ? laboratory.recall_or_run(small) : laboratory.run(small);
   const auto last = laboratory.wanted_of(repeated);
   if (!last && repeated.answer.is_null()) return report_undecided(flags, repeated);
   if (!last) {
@@ -313,24 +381,29 @@ int shrink_file(const ShrinkFlags& flags) {
                flags.file);
     return exit_not_deterministic;
   }
-  const Json result = put_down(told(small, *last), scenario, path.string());
+  Json result = put_down(told(small, *last), scenario, path.string());
+  if (of_programs && small.contains("expect")) result["expect"].update(small["expect"]);
   (void)parse_scenario(path.string(), result.dump());
   write(path, result);
-  const std::chrono::duration<double> spent = Clock::now() - start;
   const bool complete = !laboratory.expired();
+  const bool has_report = of_programs && !repeated.answer.is_null();
+  const Json run = has_report ? confirm_with_report(path, repeated.answer.at("digest")) : Json();
+  if (has_report && run.is_null()) return exit_not_deterministic;
+  const std::string report = has_report ? run.at("path").get<std::string>() + "/report.html" : "";
+  const std::chrono::duration<double> spent = Clock::now() - start;
   if (flags.json) {
-    const Json answer{
-        {"file", path.string()},
-        {"rule", last->rule},
-        {"fingerprint", last->fingerprint},
-        {"text", last->text},
-        {"nodes", result.value("nodes", 3)},
-        {"faults", result.value("faults", Json::array()).size()},
-        {"operations", load_of(result).value("script", Json::array()).size()},
-        {"generated_load", !load_of(result).empty() && !load_of(result).contains("script")},
-        {"runs", laboratory.runs()},
-        {"seconds", spent.count()},
-        {"complete", complete}};
+    Json answer{{"file", path.string()},
+                {"rule", last->rule},
+                {"fingerprint", last->fingerprint},
+                {"text", last->text},
+                {"nodes", result.value("nodes", 3)},
+                {"faults", result.value("faults", Json::array()).size()},
+                {"operations", load_of(result).value("script", Json::array()).size()},
+                {"generated_load", !load_of(result).empty() && !load_of(result).contains("script")},
+                {"runs", laboratory.runs()},
+                {"seconds", spent.count()},
+                {"complete", complete}};
+    if (has_report) answer.update({{"digest", run.at("digest")}, {"report", report}});
     fmt::print("{}\n", json_text(answer));
     return exit_pass;
   }
@@ -338,6 +411,9 @@ int shrink_file(const ShrinkFlags& flags) {
   fmt::print("before: {}\nafter:  {}{}\n", count_text(scenario), count_text(result),
              complete ? "" : " (time limit reached; raise it with --seconds)");
   fmt::print("{} runs in {:.1f} s: {}\n", laboratory.runs(), spent.count(), path.string());
+  if (has_report)
+    fmt::print("digest: {}, also in a second run\nreport: {}\n",
+               run.at("digest").get<std::string>(), report);
   return exit_pass;
 }
 
@@ -348,16 +424,18 @@ Word shrink_word() {
             "Reduce a failing scenario to a minimal one that still fails. Exit 2 if the scenario "
             "does not fail.");
   auto& flags = word.keep<ShrinkFlags>();
+  word.given = &flags.given;
   word.argument("FILE", flags.file, "scenario file or run folder");
   word.flag("--out FILE", flags.out, "output file (default: FILE with the extension .shrunk.json)");
   word.flag("--rule RULE", flags.rule,
             "invariant that must stay violated (default: the one FILE expects, or the first one "
             "violated)");
-  word.flag("--seconds N", within(flags.seconds, 1, 86'400),
-            "stop after N seconds and keep the smallest scenario so far");
+  word.flag(
+      "--seconds N", within(flags.seconds, 1, 86'400),
+      "stop after N seconds and keep the smallest scenario so far (600 for unmodified programs)");
   word.flag("--jobs N", within(flags.jobs, 1, 1024), "number of worker processes");
   word.flag("--patience N", within(flags.patience, 1, 86'400),
-            "seconds without progress until a run counts as hung");
+            "seconds without progress until a run counts as hung (60 for unmodified programs)");
   word.flag("--json", flags.json, "print only one JSON object");
   word.runs([&] { return shrink_file(flags); });
   return word;

@@ -9,6 +9,7 @@
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/search/fuzz/anchor.hpp"
+#include "sim/search/fuzz/draw_programs.hpp"
 #include "sim/search/fuzz/shrink_limits.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
 #include "sim/world/random_faults/owed.hpp"
@@ -56,6 +57,7 @@ Duration duration_under(const Json& json, const std::string& key) {
 std::vector<ShortDeadline> short_deadlines(const Json& json, Scenario scenario) {
   scenario.workload.stop.reset();  // it moves with the deadline
   std::vector<ShortDeadline> deadlines;
+  if (runs_programs(json)) return deadlines;  // their author has chosen them
   for (const auto& [key, owed] : {std::pair{"expect.recovers_within", &owed_within},
                                   std::pair{"calm.progress_within", &progress_owed_within}}) {
     if (!json.contains(pointer_to(key))) continue;
@@ -98,6 +100,17 @@ Scenario parse_without_removed_settings(Json scenario, const ProtocolFormat& for
   return parse_scenario(file, scenario.dump());
 }
 
+// The programs are those of the campaign's file, so that a correction in it takes effect.
+Json with_current_programs(Json scenario, const CampaignPlan& plan, const std::string& file) {
+  for (const char* key : {"config", "servers", "expect"}) {
+    scenario.erase(key);
+    if (plan.base->contains(key)) scenario[key] = plan.base->at(key);
+  }
+  if (const std::string kind = forbidden_fault(scenario, *plan.base); !kind.empty())
+    throw ScenarioError(file, {}, "faults", "fuzz.faults does not allow " + in_quotes(kind));
+  return without_particulars(std::move(scenario));
+}
+
 }  // namespace
 
 Json stored_scenario(Json scenario, const CampaignPlan& plan, const std::filesystem::path& folder) {
@@ -125,6 +138,7 @@ Json restored_scenario(Json scenario, const CampaignPlan& plan, const std::strin
   const std::string source = scenario["source"].is_string() ? scenario.value("source", "") : "";
   const bool is_generated = source.starts_with(corpus_source);
   scenario.erase("source");
+  if (!plan.programs.empty()) scenario = with_current_programs(std::move(scenario), plan, file);
   if (scenario.contains("expect") && scenario["expect"].is_object()) {
     for (const char* key : {"violates", "ignore"}) scenario["expect"].erase(key);
   }

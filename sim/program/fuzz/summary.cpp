@@ -23,6 +23,14 @@ std::string why_undecided(const CampaignResult& result) {
   return result.strict ? result.checks.strict_objection() : "";
 }
 
+std::string speed_text(const CampaignPlan& plan, const CampaignResult& result) {
+  const double runs = static_cast<double>(result.runs) / result.wall_seconds;
+  const double simulated = result.simulated_seconds / result.wall_seconds;
+  return plan.programs.empty()
+             ? fmt::format("{:.0f} runs/s, {:.0f} simulated seconds/s", runs, simulated)
+             : fmt::format("{:.0f} runs/min, {:.1f} simulated seconds/s", runs * 60, simulated);
+}
+
 static const char* campaign_verdict(const CampaignResult& result) {
   if (result.findings > 0) return "violated";
   if (result.interrupted) return "interrupted";
@@ -48,11 +56,12 @@ Json CampaignSummary::json() const {
            {"verdict", campaign_verdict(result)},
            {"judged", result.judged.json()},
            {"checks", result.checks.json()},
-           {"check_warnings", result.checks.warnings(false)},
+           {"check_warnings", result.checks.warnings(!plan.programs.empty())},
            {"first_seed", plan.first},
            {"last_seed", result.last_seed.value_or(plan.first)},
            {"runs", result.runs},
            {"twice", result.twice},
+           {"repeated", result.twice - result.differed},
            {"undecided", result.undecided},
            {"timed_out", result.timed_out},
            {"findings", result.findings},
@@ -87,11 +96,12 @@ std::string CampaignSummary::text() const {
                        *result.first_undecided, result.undecided_text);
   }
   const double wall = result.wall_seconds;
-  out += fmt::format(
-      "{}: {} runs in {:.1f} s, {:.0f} runs/s, {:.0f} simulated seconds/s, {:.0f} messages/s; "
-      "{} run twice\n",
-      plan.protocol, result.runs, wall, static_cast<double>(result.runs) / wall,
-      result.simulated_seconds / wall, result.messages / wall, result.twice);
+  out += fmt::format("{}: {} runs in {:.1f} s, {}, {:.0f} messages/s; {} run twice", plan.protocol,
+                     result.runs, wall, speed_text(plan, result), result.messages / wall,
+                     result.twice);
+  if (!plan.programs.empty() && result.twice > 0)
+    out += fmt::format(", and {} of them repeated exactly", result.twice - result.differed);
+  out += "\n";
   if (!result.shards.empty()) {
     out += "seeds of the shards:";
     for (const auto& [first, last] : result.shards) out += fmt::format(" {}..{}", first, last);
@@ -102,7 +112,7 @@ std::string CampaignSummary::text() const {
   for (const std::string& warning : result.warnings) out += "warning: " + warning + "\n";
   if (!settings.empty()) out += fmt::format("settings: {}\n", fmt::join(settings, ", "));
   if (result.findings == 0) out += result.never_seen.text(protocol_named(plan.protocol));
-  out += "judged: " + result.judged.text() + "\n" + result.checks.text(false);
+  out += "judged: " + result.judged.text() + "\n" + result.checks.text(!plan.programs.empty());
   if (const std::string why = why_undecided(result); !why.empty()) out += why + "\n";
   return out + fmt::format("verdict: {}  seeds: {}..{}  undecided: {}  findings: {}{}\n",
                            campaign_verdict(result), plan.first,

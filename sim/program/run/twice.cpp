@@ -30,6 +30,7 @@ Json summary_of_second_run(const ScenarioFlags& flags, const std::string& digest
 }
 
 std::vector<std::string> explain_differing_step(const Recording& first, const Json& second) {
+  if (second.at("twice").contains("bytes")) return {second["twice"]["bytes"].get<std::string>()};
   const auto number = second.at("twice").at("step").get<std::uint64_t>();
   std::vector<std::string> lines{fmt::format(
       "step {} is the first that differs in another process, which computed the digest {}; "
@@ -62,14 +63,16 @@ std::vector<std::string> explain_difference(const RunRecord& record, const Json&
 
 }  // namespace
 
-DigestListener FirstRun::listener() {
-  return [this](std::uint64_t digest, const auto&) {
+void FirstRun::observe(RunOptions& options) {
+  options.observers.push_back(&output_);
+  options.digest_listener = [this](std::uint64_t digest, const auto&) {
     digests_.append(reinterpret_cast<const char*>(&digest), sizeof digest);
   };
 }
 
 bool FirstRun::repeat(const ScenarioFlags& flags, RunRecord& record, Outcome& outcome) const {
-  const Json second = summary_of_second_run(flags, digests_);
+  const Json second = summary_of_second_run(
+      flags, fmt::format("{}\n{}{}", output_.records().size(), output_.records(), digests_));
   std::vector<std::string> reasons = explain_difference(record, second);
   record.twice = {{"same", reasons.empty()}};
   if (reasons.empty()) return true;
@@ -82,11 +85,16 @@ bool FirstRun::repeat(const ScenarioFlags& flags, RunRecord& record, Outcome& ou
 }
 
 SecondRun::SecondRun(const std::string& path) : digests_(path, std::ios::binary) {
+  std::size_t size = 0;
+  (digests_ >> size).ignore();
+  first_output_.resize(size);
+  digests_.read(first_output_.data(), static_cast<std::streamsize>(size));
   if (!digests_) throw std::runtime_error(path + ": cannot read the digests of the first run");
 }
 
-DigestListener SecondRun::listener() {
-  return [this](std::uint64_t digest, const auto& describe) {
+void SecondRun::observe(RunOptions& options) {
+  options.observers.push_back(&output_);
+  options.digest_listener = [this](std::uint64_t digest, const auto& describe) {
     if (!differing_step_.empty()) return;
     std::uint64_t expected = 0;
     if (digests_.read(reinterpret_cast<char*>(&expected), sizeof expected) && digest == expected) {
@@ -99,8 +107,11 @@ DigestListener SecondRun::listener() {
 
 Json SecondRun::difference() {
   if (differing_step_.empty() && digests_.peek() == std::ifstream::traits_type::eof()) return {};
-  return {{"step", equal_steps_ + 1},
-          {"text", differing_step_.empty() ? "ended before this step" : differing_step_}};
+  Json found{{"step", equal_steps_ + 1},
+             {"text", differing_step_.empty() ? "ended before this step" : differing_step_}};
+  const std::string bytes = first_differing_bytes(first_output_, output_.records());
+  if (!bytes.empty()) found["bytes"] = bytes;
+  return found;
 }
 
 }  // namespace lockstep::sim

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "sim/scenario/program_files.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/world/registry.hpp"
 
@@ -27,6 +28,7 @@ bool names_a_file_at(const Json& scenario, const Json::json_pointer& place) {
 }  // namespace
 
 Json anchored(Json scenario, const std::string& file) {
+  scenario = with_files_from(std::move(scenario), file);
   for (const auto& place : places_of_files) {
     if (!names_a_file_at(scenario, place)) continue;
     const auto found = found_from(scenario[place].get<std::string>(), file);

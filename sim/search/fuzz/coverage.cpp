@@ -1,6 +1,7 @@
 #include "sim/search/fuzz/coverage.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
@@ -16,10 +17,11 @@ constexpr std::string_view phases[] = {"no leader", "writing", "idle"};
 const ProtocolFormat& format_of(std::string_view protocol) {
   return protocol_named(protocol).format;
 }
+// Unmodified programs have none; their scenario says which faults they get.
 const Attacks& attacks_on(std::string_view protocol) {
+  static const Attacks none;
   const Protocol& known = protocol_named(protocol);
-  check(known.attacks.has_value(), "coverage is of drawn scenarios");
-  return *known.attacks;
+  return known.attacks ? *known.attacks : none;
 }
 
 // Faults that hit nobody in particular.
@@ -83,6 +85,7 @@ std::vector<std::string> Coverage::roles() const {
 
 std::vector<std::string> Coverage::never_reached() const {
   std::vector<std::string> never;
+  if (!protocol_named(protocol_).attacks) return never;
   for (const FaultKind& kind : attacks_on(protocol_).survives) {
     if (count(kind.name, "", "") == 0) {
       never.push_back(kind.name);
@@ -104,20 +107,29 @@ std::vector<std::string> Coverage::never_reached() const {
 }
 
 std::string Coverage::table() const {
+  const bool has_attacks = protocol_named(protocol_).attacks.has_value();
+  std::vector<std::string> kinds;
+  for (const FaultKind& kind : attacks_on(protocol_).survives) kinds.emplace_back(kind.name);
+  for (const auto& [met, times] : met_) {
+    const std::string& kind = std::get<0>(met);
+    if (has_attacks || kind == "heal" || kind == "restart" || kind == "resume") continue;
+    if (kinds.empty() || kinds.back() != kind) kinds.push_back(kind);
+  }
   const auto columns = roles();
   std::string text = fmt::format("{:<15}", "fault injected");
   for (const std::string& role : columns) text += fmt::format(" {:>14}", role);
-  text += "  |";
-  for (const auto phase : phases) text += fmt::format(" {:>10}", phase);
+  // The phases are unknown for unmodified programs.
+  if (has_attacks) text += fmt::format("  | {:>10}", fmt::join(phases, " "));
   text += "\n";
-  for (const FaultKind& kind : attacks_on(protocol_).survives) {
-    text += fmt::format("{:<15}", kind.name);
-    for (const std::string& role : columns)
-      text += fmt::format(" {:>14}", count(kind.name, role, ""));
-    text += "  |";
-    for (const auto phase : phases) text += fmt::format(" {:>10}", count(kind.name, "", phase));
+  for (const std::string& kind : kinds) {
+    text += fmt::format("{:<15}", kind);
+    for (const std::string& role : columns) text += fmt::format(" {:>14}", count(kind, role, ""));
+    std::vector<std::uint64_t> by_phase;
+    for (const auto phase : phases) by_phase.push_back(count(kind, "", phase));
+    if (has_attacks) text += fmt::format("  | {:>10}", fmt::join(by_phase, " "));
     text += "\n";
   }
+  if (!has_attacks) return text;
   text += "\ncoverage conditions, in percent of the runs:";
   std::size_t column = 100;
   for (const std::string& witness : format_of(protocol_).witnesses) {

@@ -6,6 +6,7 @@
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/definition.hpp"
 #include "sim/scenario/formats.hpp"
+#include "sim/scenario/program_files.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -40,9 +41,16 @@ bool is_byzantine_check(std::string_view rule, const ProtocolFormat* format) {
          (rule == "agreement" || rule == "validity" || rule == "integrity" || rule == "progress");
 }
 
+// The rules of clients quote operations. Only a server's exit has causes worth telling apart.
+bool is_check_of_programs(std::string_view rule, const ProtocolFormat* format) {
+  return format != nullptr && runs_programs(*format) && rule != "internal check" &&
+         rule != "server crashed" && rule != "server exited" && rule != "restart";
+}
+
 RunEnd violated_end(std::string rule, std::string text, const ProtocolFormat* format = nullptr) {
   std::string fingerprint = rule;
-  if (!has_one_shape(rule) && !is_hosted_check(rule, format) && !is_byzantine_check(rule, format))
+  if (!has_one_shape(rule) && !is_hosted_check(rule, format) && !is_byzantine_check(rule, format) &&
+      !is_check_of_programs(rule, format))
     fingerprint += ": " + (rule == hosted::machine_failure || rule == hosted::library_failure
                                ? shape_of_failure(text)
                                : shape_of(text));

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -23,6 +24,7 @@ namespace lockstep::sim {
 struct Look {
   std::vector<HistoryOperation> history;
   std::optional<Instant> broke;  // when the rule broke, where that is an instant
+  std::string text = {};         // of the violation
 };
 
 struct Trial {

@@ -1,0 +1,298 @@
+#include "sim/search/fuzz/draw_programs.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "sim/scenario/fuzz_limits.hpp"
+#include "sim/scenario/parse.hpp"
+#include "sim/scenario/program_files.hpp"
+#include "sim/world/random_faults/dice.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+struct ProgramFaultKind {
+  std::string_view name;
+  std::uint32_t weight;
+  bool hits_several;
+};
+constexpr ProgramFaultKind program_fault_kinds[] = {
+    {"crash", 4, true},      {"partition", 4, false}, {"stall_disk", 3, true}, {"pause", 3, false},
+    {"kill", 2, true},       {"torn", 2, true},       {"slow_disk", 1, true},  {"clock", 1, false},
+    {"full_disk", 1, false}, {"lose", 1, false},      {"delay", 1, false}};
+
+// Each restart costs a program's start-up, and a failure with many faults is slow to shrink.
+constexpr std::uint32_t most_program_faults = 8;
+constexpr Duration shortest_fault_window = milliseconds(200);
+
+FuzzLimits fuzz_limits_of(const Json& base) {
+  const Document fuzz = Document::from_text("fuzz", base.value("fuzz", Json::object()).dump());
+  return read_fuzz_limits(Reader(fuzz), base.value("nodes", 3U));
+}
+
+struct FaultWindow {
+  Duration from, until, longest;
+};
+
+FaultWindow fault_window_of(const Scenario& scenario, const FuzzLimits& limits) {
+  const Duration from = limits.from.value_or(scenario.workload.start.since_start());
+  const Duration end = scenario.duration;
+  const Duration stop = scenario.workload.stop.value_or(Instant(end.ns())).since_start();
+  const Duration until = std::min(limits.until.value_or(stop), end);
+  if (until - from < shortest_fault_window) {
+    throw ScenarioError(
+        scenario.file, {}, "duration",
+        fmt::format("the faults of a campaign would have to begin after {} and end before {}; make "
+                    "the run longer, or set fuzz.from and fuzz.until",
+                    to_text(from), to_text(until)));
+  }
+  const Duration span = until - from;
+  return {from, until, std::min(limits.longest.value_or(span * 2 / 3), span * 7 / 8)};
+}
+
+class ProgramFaults {
+ public:
+  ProgramFaults(const Scenario& scenario, const FuzzLimits& limits, std::uint64_t seed, Dice& dice)
+      : scenario_(scenario),
+        limits_(limits),
+        window_(fault_window_of(scenario, limits)),
+        dice_(dice),
+        long_quarters_(dice.pick({0U, 1U, 2U, 4U})) {
+    choose_kinds(seed);
+  }
+
+  void add_to(Json& faults) {
+    const Duration span = window_.until - window_.from;
+    const Duration wait = milliseconds(std::min<std::int64_t>(span.ns() / 8'000'000, 2000));
+    const Duration margin = milliseconds(20);  // for the delay of a trigger, and for a sequel
+    Duration now = window_.from;
+    for (std::uint32_t count = 0; count < most_program_faults; ++count) {
+      const Kind& kind = *(count == 0 ? kinds_.front() : dice_.pick(kinds_));
+      // The end of the run ends every fault, but does not carry out a sequel.
+      const bool may_overrun =
+          window_.until == scenario_.duration && kind.name != "clock" && kind.name != "full_disk";
+      const Duration left = window_.until - now - (may_overrun ? Duration(0) : wait + margin);
+      if (left < span / 20) break;
+      const Duration lasts = draw_length(left), slack = left - lasts;
+      const Duration longest_gap = count == 0 ? span / 3 : span / 5;
+      // Nothing overwrites what a fault at the very end has lost.
+      const bool is_last = slack < longest_gap && dice_.one_in(2);
+      const Duration start =
+          now + (is_last ? slack : uniform(Duration(0), std::min(slack, longest_gap)));
+      add(kind, start, wait, lasts, faults);
+      const bool overlaps = dice_.one_in(4);
+      now = overlaps ? start : start + lasts;
+    }
+  }
+
+ private:
+  using Kind = ProgramFaultKind;
+
+  [[nodiscard]] static bool lists(const std::vector<std::string>& list, std::string_view name) {
+    return std::find(list.begin(), list.end(), name) != list.end();
+  }
+
+  // The seed itself chooses the first kind, so that even a short campaign tries every kind.
+  void choose_kinds(std::uint64_t seed) {
+    std::vector<const Kind*> turns;
+    for (std::uint32_t round = 0; round < program_fault_kinds[0].weight; ++round) {
+      for (const Kind& kind : program_fault_kinds) {
+        if (kind.weight > round && lists(limits_.faults, kind.name)) turns.push_back(&kind);
+      }
+    }
+    kinds_.push_back(turns[(seed - 1) % turns.size()]);
+    for (std::uint32_t more = dice_.pick({0U, 1U, 1U, 2U, 4U}); more > 0; --more)
+      kinds_.push_back(dice_.pick(turns));
+  }
+
+  Duration uniform(Duration low, Duration high) {
+    const auto steps = static_cast<std::uint32_t>((high - low).ns() / 1'000'000);
+    return low + milliseconds(dice_.between(0, steps));
+  }
+
+  // A short fault ends before most timeouts do. A long one lets the others elect a new leader.
+  Duration draw_length(Duration left) {
+    const Duration most =
+        milliseconds(std::max<std::int64_t>(std::min(window_.longest, left).ns() / 1'000'000, 1));
+    if (dice_.below(4) < long_quarters_) return most - uniform(Duration(0), most * 2 / 3);
+    const Duration high = std::min(most, seconds(2));
+    return dice_.duration(std::min(high, milliseconds(20)), high);
+  }
+
+  // The name of a target, or a list of nodes.
+  Json draw_victims(bool several) {
+    std::vector<std::uint32_t> weights;
+    for (const std::string& target : limits_.targets) {
+      const std::uint32_t share = target == "leader" ? 4 : target == "all" && several ? 4 : 1;
+      weights.push_back(target[0] == 'n' ? 3 : share * scenario_.nodes);
+    }
+    const std::string& target = limits_.targets[dice_.weighted(weights)];
+    if (scenario_.nodes == 1) return "n1";
+    if (target != "all") return target;
+    if (several && (scenario_.nodes == 2 || !dice_.one_in(3))) return target;
+    const std::uint32_t count = several ? dice_.between(2, scenario_.nodes - 1) : 1;
+    return some_nodes(count);
+  }
+
+  Json some_nodes(std::uint32_t count) {
+    std::vector<std::string> names;
+    for (std::uint32_t n = 1; n <= scenario_.nodes; ++n) names.push_back(fmt::format("n{}", n));
+    dice_.shuffle(names);
+    names.resize(count);
+    std::sort(names.begin(), names.end());
+    return count == 1 ? Json(names.front()) : Json(names);
+  }
+
+  // A trigger waits for at most `wait`. Returns the victims as the action must name them.
+  Json draw_time(Json victims, Duration start, Duration wait, bool on_disk, Json& fault) {
+    enum Aim : std::uint8_t { instant, sync, reply };
+    const auto aim = static_cast<Aim>(
+        dice_.weighted({on_disk ? 2U : 4U, on_disk ? 2U : 1U, has_clients() ? 2U : 0U}));
+    if (aim == instant) {
+      fault["at"] = to_text(start);
+      return victims;
+    }
+    const bool is_one = victims.is_string() && victims != "all";
+    // The node that answers the clients need not be the one that has the write in its hands.
+    const bool own_event = is_one && (aim == sync || dice_.one_in(2));
+    const std::string subject = own_event ? victims.get<std::string>() : "any";
+    fault["when"] = subject + (aim == sync ? " syncs" : " replies");
+    fault["from"] = to_text(start);
+    fault["until"] = to_text(std::min(start + wait, window_.until));
+    if (dice_.one_in(2)) fault["after"] = dice_.span(microseconds(20), milliseconds(5));
+    return own_event ? Json("it") : victims;
+  }
+
+  [[nodiscard]] bool has_clients() const { return scenario_.workload.clients > 0; }
+
+  // Each client is on the victim's side, on the other side, or reaches both.
+  void draw_cut(const Json& victim, Json& fault) {
+    enum Shape : std::uint8_t { split, one_way, one_link, from_clients };
+    const std::uint32_t nodes = scenario_.nodes, among_nodes = nodes > 1 ? 1 : 0;
+    const auto shape = static_cast<Shape>(dice_.weighted(
+        {8 * among_nodes, 2 * among_nodes, nodes > 2 ? 1U : 0U, has_clients() || nodes == 1}));
+    if (shape == one_way) {
+      fault["isolate"] = {{"who", victim}, {"way", dice_.pick({"in", "out"})}};
+      return;
+    }
+    if (shape == from_clients && !has_clients()) {
+      fault["isolate"] = victim;
+      return;
+    }
+    // "any" is a node that the fault has not named yet, so it also works beside "leader" and "it".
+    Json near = Json::array({victim}), far = Json::array();
+    if (shape != split) far.push_back(shape == one_link ? "any" : "clients");
+    if (shape == split) {
+      const std::uint32_t more = lists(limits_.targets, "all") ? dice_.below(nodes / 2) : 0;
+      for (std::uint32_t n = 0; n < more; ++n) near.push_back("any");
+      const bool reach_both = has_clients() && dice_.one_in(3);
+      for (std::uint32_t c = 1; c <= scenario_.workload.clients && !reach_both; ++c) {
+        if (dice_.one_in(2)) near.push_back(fmt::format("c{}", c));
+      }
+      for (std::uint32_t n = more + 1; n < nodes && reach_both; ++n) far.push_back("any");
+      if (!reach_both) far.push_back("rest");
+    }
+    fault["partition"] = Json::array({near, far});
+  }
+
+  void add(const Kind& kind, Duration start, Duration wait, Duration lasts, Json& faults) {
+    const std::string name(kind.name);
+    Json fault = Json::object(), sequel;
+    const Json victims = draw_victims(kind.hits_several);
+    const Json who = draw_time(victims, start, wait, kind.hits_several, fault);
+    if (name == "partition") {
+      draw_cut(who, fault);
+    } else if (name == "lose" || name == "delay") {
+      fault[name] = name == "lose" ? Json{{"ratio", dice_.pick({"1/20", "1/5", "1/2"})}}
+                                   : Json{{"by", dice_.span(milliseconds(10), seconds(1))}};
+      fault[name][dice_.pick({"from", "to"})] = who;
+    } else if (name == "torn") {
+      fault["crash"] = {{"who", who}, {"torn", true}};
+    } else if (name == "slow_disk") {
+      fault[name] = {{"who", who}, {"latency", dice_.span(milliseconds(10), seconds(1))}};
+    } else if (name == "clock") {
+      const Duration size = dice_.duration(milliseconds(100), seconds(120));
+      const Duration jump = dice_.one_in(2) ? size : size * -1;
+      fault[name] = {{"who", who}, {"jump", to_text(jump)}};
+      sequel = {{"after", to_text(lasts)}, {name, {{"who", "it"}, {"jump", to_text(jump * -1)}}}};
+    } else {
+      fault[name] = who;
+    }
+    if (name != "clock") fault["for"] = to_text(lasts);
+    // After a full disk, a correct server may refuse writes until its operator restarts it.
+    if (name == "full_disk" && lists(limits_.faults, "kill"))
+      sequel = {{"after", to_text(lasts + milliseconds(1))}, {"kill", "it"}, {"for", "10 ms"}};
+    faults.push_back(std::move(fault));
+    if (!sequel.is_null()) faults.push_back(std::move(sequel));
+  }
+
+  const Scenario& scenario_;
+  const FuzzLimits& limits_;
+  const FaultWindow window_;
+  Dice& dice_;
+  const std::uint32_t long_quarters_;  // the share of long faults in this run
+  std::vector<const Kind*> kinds_;
+};
+
+}  // namespace
+
+Json late_starts(const Json& base) {
+  Json starts = Json::array();
+  if (!base.contains("down")) return starts;
+  for (const Json& fault : base.value("faults", Json::array())) {
+    if (fault.contains("restart") && fault.contains("at")) starts.push_back(fault);
+  }
+  return starts;
+}
+
+bool runs_programs(const Json& scenario) {
+  return scenario.value("protocol", "") == programs_protocol_name;
+}
+
+Json without_particulars(Json scenario) {
+  for (const char* key : {"fuzz", "sweep", "until", "edits"}) scenario.erase(key);
+  if (!scenario.contains("expect")) return scenario;
+  for (const char* key : {"sometimes", "violates", "sweep"}) scenario["expect"].erase(key);
+  for (const char* key : keys_of_run_claims) scenario["expect"].erase(key);
+  return scenario;
+}
+
+Json draw_program_faults(const Json& base, const std::string& file, std::uint64_t seed,
+                         Budget budget) {
+  Dice dice(mix_seed(seed, 0x70726F67));
+  Json scenario = without_particulars(base);
+  scenario["faults"] = late_starts(base);
+  const Scenario parsed = parse_scenario(file, scenario.dump());
+  scenario["title"] = fmt::format("Seed {} of a campaign: {}", seed, parsed.title);
+  scenario["seed"] = seed;
+  // No fault can strike during a sync that takes no time.
+  const char* const latency =
+      dice.pick({"uniform 0.2..1 ms", "uniform 1..4 ms", "uniform 4..12 ms"});
+  if (!scenario.contains(Json::json_pointer("/disk/latency")))
+    scenario["disk"]["latency"] = latency;
+  const FuzzLimits limits = fuzz_limits_of(base);
+  ProgramFaults(parsed, limits, seed, dice).add_to(scenario["faults"]);
+  if (budget == Budget::none && scenario.contains("expect"))
+    scenario["expect"].erase("recovers_within");
+  return scenario;
+}
+
+std::string forbidden_fault(const Json& scenario, const Json& base) {
+  const FuzzLimits limits = fuzz_limits_of(base);
+  for (const ProgramFaultKind& kind : program_fault_kinds) {
+    if (std::ranges::count(limits.faults, kind.name) > 0) continue;
+    for (const Json& fault : scenario.value("faults", Json::array())) {
+      const std::string used = fault.contains(Json::json_pointer("/crash/torn")) ? "torn"
+                               : fault.contains("isolate")                       ? "partition"
+                                                                                 : "";
+      if (used.empty() ? fault.contains(kind.name) : used == kind.name)
+        return std::string(kind.name);
+    }
+  }
+  return {};
+}
+
+}  // namespace lockstep::sim

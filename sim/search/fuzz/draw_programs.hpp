@@ -1,0 +1,32 @@
+// Faults for a scenario of unmodified programs.
+//
+// Such a run takes seconds, so each gets several faults, and most of them wait for a sync or a
+// reply, or hit the busiest node. A run uses only a few kinds of fault (swarm testing), and
+// consecutive seeds go through all kinds. No fault damages data that was synced.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "sim/scenario/document.hpp"
+#include "sim/search/fuzz/draw.hpp"
+
+namespace lockstep::sim {
+
+[[nodiscard]] bool runs_programs(const Json& scenario);
+
+// Removes what describes one particular run, such as its assertions, and the key `fuzz`.
+[[nodiscard]] Json without_particulars(Json scenario);
+
+// The faults of `base` that a campaign keeps: those that start the nodes in `down`.
+[[nodiscard]] Json late_starts(const Json& base);
+
+// `base` with another seed and other faults. Throws ScenarioError, which names `file`, if the
+// scenario leaves no time for faults.
+[[nodiscard]] Json draw_program_faults(const Json& base, const std::string& file,
+                                       std::uint64_t seed, Budget budget);
+
+// A kind of fault in `scenario` that the key `fuzz` of `base` does not allow; empty if none.
+[[nodiscard]] std::string forbidden_fault(const Json& scenario, const Json& base);
+
+}  // namespace lockstep::sim
