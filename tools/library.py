@@ -111,6 +111,7 @@ def main(arguments: list[str]) -> int:
         return 0
     parser = Parser("library")
     parser.add_argument("name", metavar="NAME", choices=NAMES)
+    parser.add_argument("--out", type=Path, default=Path("results"))
     parser.add_argument("--build", action="store_true")
     return parser.perform(arguments, perform)
 

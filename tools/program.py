@@ -10,7 +10,6 @@ config.packages into ~/.cache/lockstep/packages, or into $LOCKSTEP_PACKAGES. It 
   --seeds A..B      seeds of the campaign (default: 1..200)
   --set PATH=VALUE  fix a value in every scenario, as in --set nodes=3; may be repeated
   --jobs N          number of worker processes (default: 1)
-  --out FOLDER      write the finding to FOLDER/fuzz and the report to FOLDER/runs (default: results)
 
 Exit code: 0 if a failure was found and reported, 2 if none was found, 64 for invalid arguments, 70 if a step fails.
 """
@@ -55,17 +54,22 @@ def fetch(file: str, settings: list[str]) -> None:
 
 
 def find_failure(file: str, settings: list[str], flags: argparse.Namespace) -> None:
-    folder = flags.out / "fuzz"
+    folder = Path("results", "fuzz", "programs", Path(file).stem)
     earlier = findings_in(folder)
     lockstep("fuzz", file, *settings, "--seeds", flags.seeds, "--stop-at", "1", "--jobs", flags.jobs,
-             "--out", str(folder), codes=(0, 1, 2), capture=False)
+             codes=(0, 1, 2), capture=False)
     saved = findings_in(folder) - earlier
     if not saved:
         raise Failed("the campaign found no failure; try other --seeds", 2)
     print()
-    shrunk = json.loads(lockstep("shrink", str(min(saved)[2]), "--jobs", flags.jobs, "--json"))
-    print(f"{shrunk['file']}: nodes: {shrunk['nodes']}, faults and requests: {shrunk['faults']}\n")
-    lockstep("run", shrunk["file"], "--out", str(flags.out / "runs"), capture=False)
+    finding = str(min(saved)[2])
+    # The campaign names the first violation, but a write that stays lost is the worst one.
+    run = json.loads(lockstep("run", finding, "--fabric", "loop", "--no-write", "--json", codes=(0, 1, 2)))
+    rule = ["--rule", "lost write"] if any(one["rule"] == "lost write" for one in run["violations"]) else []
+    shrunk = json.loads(lockstep("shrink", finding, *rule, "--jobs", flags.jobs, "--json"))
+    print(f"nodes: {shrunk['nodes']}, faults: {shrunk['faults']}\n")
+    lockstep("run", shrunk["file"], "--fabric", "loop", "--no-write", capture=False)
+    print(f"\nfound: {shrunk['rule']}: {shrunk['text']}\nscenario: {shrunk['file']}\nreport: {shrunk['report']}")
 
 
 def perform(flags: argparse.Namespace) -> None:

@@ -30,7 +30,6 @@ class Parser(argparse.ArgumentParser):
         self.add_argument("--seeds", default="1..200")
         self.add_argument("--set", action="append", default=[])
         self.add_argument("--jobs", default="1")
-        self.add_argument("--out", type=Path, default=Path("results"))
 
     def error(self, message: str) -> NoReturn:
         raise Failed(f"{message}; see {COMMAND} {self.prog} --help", 64)

@@ -38,28 +38,31 @@ CASES = [
     Case("etcd_single_node", PASSES, "1..30", ('config.packages=["etcd-server"]',)),
     Case("etcd_lease", ("lease ends early",), "1..200"),
     Case("etcd_lease", PASSES, "1..10", ('fuzz.faults=["kill"]',)),
+    Case("etcd_compaction", ("revision goes back",), "1..100"),
+    Case("etcd_watch", ("watch goes back",), "1..100"),
+    Case("etcd_lock", ("two lock holders",), "1..100"),
 ]
 
 
-def command(program, case, *words):
+def command(program, case, *words, cwd=None):
     return subprocess.run([sys.executable, "-B", ROOT / "tools/program.py", case.example,
                            *(f"--set={setting}" for setting in case.settings), *words],
                           env=os.environ | {"LOCKSTEP_PROGRAM": program.path}, capture_output=True, text=True,
-                          timeout=LIMIT_SECONDS)
+                          timeout=LIMIT_SECONDS, cwd=cwd)
 
 
 def check_finding(checks, program, case, name):
     with tempfile.TemporaryDirectory(prefix="lockstep-published-") as folder:
-        out = pathlib.Path(folder)
-        done = command(program, case, "--seeds", case.seeds, "--out", out)
+        out = pathlib.Path(folder, "results")
+        done = command(program, case, "--seeds", case.seeds, cwd=folder)
         if not checks.equal(done.returncode, 0, f"{name}: finds a failure", done.stdout + done.stderr):
             return
-        file = next(out.glob("fuzz/*/*.shrunk.json"))
+        file = next(out.glob("fuzz/**/*.shrunk.json"))
         shrunk = json.loads(program.run("show", file).out)
         checks.that(shrunk["expect"]["violates"] in case.rules, f"{name}: violates one of {case.rules}", done.stdout)
         checks.that(len(shrunk.get("faults", [])) <= case.most_faults, f"{name}: the finding is small", shrunk)
         checks.that(list(out.glob("runs/**/report.html")), f"{name}: there is a report")
-        again = program.run("run", file, "--no-write", limit=LIMIT_SECONDS)
+        again = program.run("run", file, "--fabric", "loop", "--no-write", limit=LIMIT_SECONDS)
         checks.that(again.code == 0 and f"digest: {again.verdict()['digest']}" in done.stdout,
                     f"{name}: the finding repeats with the same digest", again)
 
