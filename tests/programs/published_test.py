@@ -41,6 +41,10 @@ CASES = [
     Case("etcd_compaction", ("revision goes back",), "1..100"),
     Case("etcd_watch", ("watch goes back",), "1..100"),
     Case("etcd_lock", ("two lock holders",), "1..100"),
+    Case("redis_everysec", LOST, "1..100"),
+    Case("redis_always", PASSES, "1..30"),
+    Case("nats", LOST, "1..100"),
+    Case("nats", PASSES, "1..10", ('fuzz.faults=["kill"]',)),
 ]
 
 
