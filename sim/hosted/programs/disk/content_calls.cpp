@@ -235,15 +235,19 @@ bool FileCalls::sync_mapping(Call& call, const Kind&) {
   std::istringstream mappings(call.thread().proc_file("maps"));
   for (std::string line; std::getline(mappings, line);) {
     unsigned long from = 0, to = 0, inode = 0;
-    char sharing = 0;
-    if (std::sscanf(line.c_str(), "%lx-%lx %*3c%c %*s %*s %lu", &from, &to, &sharing, &inode) !=
-            4 ||
+    char writing = 0, sharing = 0;
+    if (std::sscanf(line.c_str(), "%lx-%lx %*c%c%*c%c %*s %*s %lu", &from, &to, &writing, &sharing,
+                    &inode) != 5 ||
         to <= start || from >= end)
       continue;
     is_mapped = true;
     if (sharing != 's' || line.find(tree_.root()) == std::string::npos) continue;
     const File* const file = tree_.find(inode);
     if (file == nullptr || file->in_memory) continue;
+    if (writing == 'w' && !file->pages && file->references > 0)
+      call.report(
+          "writes to " + tree_.label_of(*file) +
+          " through a mapping that was read-only at first; power failures keep those writes");
     if (std::find(files.begin(), files.end(), file->id) == files.end()) files.push_back(file->id);
     label = tree_.label_of(*file);
   }

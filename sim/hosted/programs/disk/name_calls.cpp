@@ -157,7 +157,7 @@ bool FileCalls::use_local_socket(Call& call, const Kind&) {
     if (number != SYS_sendmsg) arguments.at(index + 1) = sizeof address;
   }
   const long result = attempt(call, arguments);
-  if (number == SYS_bind && result == 0) note_creation(call, place);
+  if (number == SYS_bind && result == 0 && place.folder != nullptr) tree_.created(place.seen);
   call.finish(result);
   return true;
 }
