@@ -16,7 +16,8 @@ jobs:
     steps:
       - run: |
           apt-get update
-          apt-get install -y --no-install-recommends bzip2 ca-certificates git iproute2 mmdebstrap python3 xz-utils
+          apt-get install -y --no-install-recommends bzip2 ca-certificates git iproute2 mmdebstrap python3 \
+            valgrind xz-utils
       - uses: actions/checkout@v4
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - name: Compare the tag with the version

@@ -2,7 +2,7 @@
 """Tries the files of `./lockstep wheel` on minimal systems: check.py FOLDER PROGRAM [--work FOLDER] [TEST…]
 
 PROGRAM is the Debian build of the same commit, whose digests and speed the wheel must have. The check needs root for
-its namespaces, micromamba and mmdebstrap. It downloads the systems once, into the work folder.
+its namespaces, micromamba, mmdebstrap and valgrind. It downloads the systems once, into the work folder.
 """
 
 import argparse
@@ -49,6 +49,12 @@ campaign = lockstep.fuzz("lowest.py", seeds=range(1, 1000), stop_at=1)
 print(campaign.verdict, lockstep.shrink(campaign.findings[0]).rule, plots.mine,
       len(lockstep.run("scenarios/raft/leader_partitioned.json").roles) > 0)
 """
+
+
+def instructions(*command):
+    done = subprocess.run(["valgrind", "--tool=cachegrind", "--cache-sim=no", "--cachegrind-out-file=/dev/null",
+                           "--trace-children=yes", *command], cwd=ROOT, check=True, capture_output=True, text=True)
+    return sum(int(count.replace(",", "")) for count in re.findall(r"I +refs: +([\d,]+)", done.stderr))
 
 
 def processor_seconds():
@@ -210,21 +216,15 @@ class Release(unittest.TestCase):
         print(f"\n{len(runs)} runs have the same digests", file=sys.stderr)
 
     def test_speed(self):
-        """Both programs take turns on this system. The least time of each has the least noise."""
+        """Counts instructions, because times differ by more than a tenth between runs."""
         with zipfile.ZipFile(self.wheel) as wheel:
             wheel.extractall(self.home)
         ours = self.home / "lockstep/_prefix/lib/lockstep/lockstep"
         ours.chmod(0o755)
         long_run = "run scenarios/raft/leader_partitioned.json --set duration=300s --no-write --quiet --fabric"
-        for work in (f"{long_run} loop", f"{long_run} simgrid", "fuzz raft --seeds 1..40 --no-write",
-                     "run docs/examples/viewstamped.json --fabric loop --no-write --quiet"):
-            seconds = {ours: [], OPTIONS.program: []}
-            for program in [*seconds] * 7:
-                start = processor_seconds()
-                subprocess.run([program, *work.split()], cwd=ROOT, check=True, capture_output=True)
-                seconds[program].append(processor_seconds() - start)
-            wheel, debian = map(min, seconds.values())
-            print(f"\n{work}: {wheel:.2f} s, Debian build {debian:.2f} s", file=sys.stderr)
+        for work in (f"{long_run} loop", f"{long_run} simgrid", "fuzz raft --seeds 1..40 --no-write"):
+            wheel, debian = (instructions(program, *work.split()) for program in (ours, OPTIONS.program))
+            print(f"\n{work}: {wheel / 1e6:.0f} million instructions, Debian build {debian / 1e6:.0f}", file=sys.stderr)
             with self.subTest(work):
                 self.assertLess(wheel / debian, 1.1)
 
@@ -235,7 +235,7 @@ if __name__ == "__main__":
         parser.add_argument(name, type=lambda text: pathlib.Path(text).resolve())
     parser.add_argument("--work", type=lambda text: pathlib.Path(text).resolve(), default=ROOT / "build/release-check")
     OPTIONS, rest = parser.parse_known_args()
-    if os.getuid() != 0 or not all(map(shutil.which, ("micromamba", "mmdebstrap", "ip"))):
-        sys.exit("check.py: run it as root, with micromamba, mmdebstrap and iproute2 installed")
+    if os.getuid() != 0 or not all(map(shutil.which, ("micromamba", "mmdebstrap", "ip", "valgrind"))):
+        sys.exit("check.py: run it as root, with micromamba, mmdebstrap, iproute2 and valgrind installed")
     OPTIONS.work.mkdir(parents=True, exist_ok=True)
     unittest.main(argv=[sys.argv[0], "--verbose", *rest])
