@@ -235,7 +235,7 @@ class Ticker {
   }
   void show(const CampaignResult& result) {
     const double wall = result.wall_seconds;
-    if (wall < next_) return;
+    if (wall < next_ || (result.runs == 0 && wall < 10 && !plan_.programs.empty())) return;
     next_ = wall + (terminal_ ? 1 : 10);
     fmt::print(stderr, "{}{}{}", terminal_ ? "\r\033[K" : "", text(result), terminal_ ? "" : "\n");
     std::fflush(stderr);

@@ -102,11 +102,14 @@ std::string count_text(const Json& scenario) {
   const Json load = load_of(scenario);
   const bool script = load.contains("script");
   const std::uint64_t rounds = count_rounds(scenario);
-  return fmt::format("{} nodes, {}{} faults, {}", scenario.value("nodes", 3),
-                     rounds == 0 ? "" : fmt::format("{} rounds, ", rounds),
-                     scenario.value("faults", Json::array()).size(),
+  const auto counted = [](std::uint64_t count, const char* noun) {
+    return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+  };
+  return fmt::format("{}, {}{}, {}", counted(scenario.value("nodes", 3U), "node"),
+                     rounds == 0 ? "" : counted(rounds, "round") + ", ",
+                     counted(scenario.value("faults", Json::array()).size(), "fault"),
                      load.empty() ? std::string("no clients")
-                     : script     ? fmt::format("{} operations", load["script"].size())
+                     : script     ? counted(load["script"].size(), "operation")
                                   : std::string("a generated workload"));
 }
 

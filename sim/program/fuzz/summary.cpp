@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "sim/program/fuzz/corpus.hpp"
+#include "sim/program/fuzz/programs.hpp"
 #include "sim/program/results/junit.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/registry.hpp"
@@ -111,7 +112,8 @@ std::string CampaignSummary::text() const {
   if (plan.corpus != nullptr) out += plan.corpus->text();
   for (const std::string& warning : result.warnings) out += "warning: " + warning + "\n";
   if (!settings.empty()) out += fmt::format("settings: {}\n", fmt::join(settings, ", "));
-  if (result.findings == 0) out += result.never_seen.text(protocol_named(plan.protocol));
+  if (result.findings == 0 && plan.programs.empty())
+    out += result.never_seen.text(protocol_named(plan.protocol));
   out += "judged: " + result.judged.text() + "\n" + result.checks.text(!plan.programs.empty());
   if (const std::string why = why_undecided(result); !why.empty()) out += why + "\n";
   return out + fmt::format("verdict: {}  seeds: {}..{}  undecided: {}  findings: {}{}\n",
@@ -133,7 +135,7 @@ void CampaignSummary::write_junit_report(const std::string& path) const {
                      fmt::format("{}: {}\nagain: {}", finding.origin(), finding.end.text, again)});
   }
   add_unjudged_checks(result.checks, "", cases);
-  write_junit(path, "fuzz " + plan.protocol, cases);
+  write_junit(path, "fuzz " + folder_of_findings(plan), cases);
 }
 
 void write_unfinished_junit(const std::string& path, const std::string& protocol) {
