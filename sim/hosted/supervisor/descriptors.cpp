@@ -59,11 +59,20 @@ const OpenFile* Supervisor::open_file(const Thread& thread, int descriptor) {
 void Supervisor::forget_closed_files(const Thread& thread, Registers call) {
   const auto closed = closed_by(call);
   if (!closed || closed->first > INT_MAX) return;
+  for (const Installed& installed : extensions_) installed.extension->note_closing();
+  withdraw_offers(*thread.group, closed->first, closed->second);
   auto& files = thread.group->files;
   for (auto file = files.lower_bound(static_cast<int>(closed->first));
        file != files.end() && static_cast<unsigned>(file->first) <= closed->second;
        file = files.erase(file))
     closed_files_.push_back(std::move(file->second));
+}
+
+// When the process ends or calls exec.
+void Supervisor::forget_files(ThreadGroup& group) {
+  for (const Installed& installed : extensions_) installed.extension->note_closing();
+  withdraw_offers(group);
+  group.files.clear();
 }
 
 bool OpenFile::blocks() const { return (fcntl(copy.get(), F_GETFL) & O_NONBLOCK) == 0; }

@@ -5,16 +5,46 @@
 #include <asm/prctl.h>
 #include <cpuid.h>
 #include <elf.h>
+#include <fcntl.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <cstring>
 
 namespace lockstep::sim::supervisor {
 namespace {
 
 constexpr std::size_t most_random_bytes = 32 << 20;  // in one call, as in the kernel
+constexpr int calls_of_a_start = 1000;
+
+// True if the file cannot be read.
+bool may_contain(const std::string& path, std::string_view text) {
+  const Descriptor file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  const auto size = static_cast<std::size_t>(lseek(file.get(), 0, SEEK_END));
+  void* const bytes = mmap(nullptr, size, PROT_READ, MAP_PRIVATE, file.get(), 0);
+  if (bytes == MAP_FAILED) return true;
+  const bool found = memmem(bytes, size, text.data(), text.size()) != nullptr;
+  munmap(bytes, size);
+  return found;
+}
+
+// Whether any code of the process, apart from the standard library, names std::random_device.
+bool maps_random_device(const Thread& thread) {
+  const std::string maps = thread.proc_file("maps");
+  for (std::size_t place = 0; (place = maps.find(" r-xp ", place)) != std::string::npos;) {
+    const std::size_t start = maps.find_first_of("/\n", place);
+    place = maps.find('\n', start);
+    const std::string path = maps.substr(start, place - start);
+    if (!path.empty() && path.find("/libstdc++.") == std::string::npos &&
+        may_contain(path, "random_device"))
+      return true;
+  }
+  return false;
+}
 
 }  // namespace
 
@@ -48,11 +78,31 @@ void Supervisor::rewrite_auxiliary_vector(Thread& thread) {
   }
 }
 
-// After an exec. Programs ask cpuid before they use rdrand, and some processors can trap cpuid. The
-// trap slows every switch between threads, and Go's runtime does not use rdrand.
+// After an exec. Programs ask cpuid before they use rdrand, and some processors can trap cpuid.
+// Go's runtime does not use rdrand.
 void Supervisor::hide_random_instructions(Thread& thread) {
-  if (thread.group->is_go || inject_call(thread, SYS_arch_prctl, {ARCH_SET_CPUID, 0}) == 0) return;
-  report("may get random numbers from the processor (rdrand), which this host cannot hide");
+  thread.traps_cpuid =
+      !thread.group->is_go && inject_call(thread, SYS_arch_prctl, {ARCH_SET_CPUID, 0}) == 0;
+  if (!thread.traps_cpuid && !thread.group->is_go)
+    report("may get random numbers from the processor (rdrand), which this host cannot hide");
+}
+
+// In a virtual machine the trap nearly doubles the cost of every stop, and programs ask cpuid when
+// they start. Returns true if it has ended the trap, after which the thread repeats its call.
+bool Supervisor::end_cpuid_trap(Thread& thread) {
+  ThreadGroup& group = *thread.group;
+  if (!thread.traps_cpuid || group.has_random_device == true) return false;
+  if (++group.trapped_calls < calls_of_a_start) return false;
+  if (!group.has_random_device) group.has_random_device = maps_random_device(thread);
+  if (*group.has_random_device) return false;
+  Registers call = thread.call;
+  call.orig_rax = SYS_arch_prctl;
+  call.argument(0) = ARCH_SET_CPUID;
+  call.argument(1) = 1;
+  attempt_as(thread, call);
+  thread.traps_cpuid = false;
+  thread.set(thread.call.repeating());
+  return true;
 }
 
 void Supervisor::identify_processor(Registers& registers) {

@@ -6,7 +6,9 @@
 #include <cstdint>
 #include <initializer_list>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -17,6 +19,7 @@
 namespace lockstep::sim::supervisor {
 
 class Call;
+struct OpenFile;
 
 // One extension serves one node, and may outlive several of the node's programs.
 class Extension {
@@ -41,8 +44,27 @@ class Extension {
   [[nodiscard]] bool is_woken() const { return woken_; }
   bool take_wake() { return std::exchange(woken_, false); }  // for the supervisor
 
+  // Whether a descriptor may have been closed since the last time that this was asked.
+  bool take_closing() { return std::exchange(closing_, false); }
+  void note_closing() { closing_ = true; }  // for the supervisor
+
+  // Some programs can read and write a non-blocking stream without a stop. The supervisor offers
+  // them what is certain to succeed, and tells the extension at the next stop what they have used.
+  struct Offer {
+    std::optional<std::string> unread;  // after these bytes, a read fails with EAGAIN
+    std::size_t room = 0;               // for writes
+  };
+  // Nothing if the file is no stream of this extension. `most` limits the size of `unread`.
+  virtual std::optional<Offer> offer(const OpenFile& /*file*/, std::size_t /*most*/) { return {}; }
+  virtual void use_offer(const OpenFile& /*file*/, std::size_t /*read*/,
+                         std::string_view /*written*/) {}
+  // Call this whenever the offer for the file with this inode may have changed, also by its use.
+  void revise_offer(ino_t inode) { revised_.insert(inode); }
+  std::set<ino_t> take_revised_offers() { return std::exchange(revised_, {}); }
+
  private:
-  bool woken_ = false;
+  bool woken_ = false, closing_ = false;
+  std::set<ino_t> revised_;
 };
 
 #ifdef __x86_64__

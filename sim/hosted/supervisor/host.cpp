@@ -1,10 +1,32 @@
 #include "sim/hosted/supervisor/host.hpp"
 
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <ucontext.h>
 #include <unistd.h>
 
 #include "sim/hosted/supervisor/launch.hpp"
 
 namespace lockstep::sim::supervisor {
+namespace {
+
+// The kernel is about to restart the interrupted call. If that waits for a tracee, add WNOHANG.
+void end_wait_for_tracee(int, siginfo_t*, [[maybe_unused]] void* context) {
+#ifdef __x86_64__
+  greg_t* const registers = static_cast<ucontext_t*>(context)->uc_mcontext.gregs;
+  const auto* const code = reinterpret_cast<const unsigned char*>(registers[REG_RIP]);
+  if (registers[REG_RAX] == SYS_wait4 && registers[REG_RDX] == __WALL && code[0] == 0x0f &&
+      code[1] == 0x05)
+    registers[REG_RDX] |= WNOHANG;
+#endif
+}
+
+void set_ticks(timer_t timer, Duration period) {
+  const itimerspec setting{{0, period.ns()}, {0, period.ns()}};
+  timer_settime(timer, 0, &setting, nullptr);
+}
+
+}  // namespace
 
 std::shared_ptr<Host> Host::shared() {
   thread_local std::weak_ptr<Host> current;
@@ -20,7 +42,8 @@ Host::Host() {
   event._sigev_un._tid = gettid();
   if (timer_create(CLOCK_MONOTONIC, &event, &timer_) != 0) throw_errno("cannot create a timer");
   struct sigaction action {};
-  action.sa_handler = [](int) {};
+  action.sa_sigaction = end_wait_for_tracee;
+  action.sa_flags = SA_SIGINFO | SA_RESTART;
   sigaction(SIGRTMIN, &action, &previous_action_);
 
   // If the host refuses this, runs are slower but give the same results.
@@ -36,14 +59,17 @@ Host::~Host() {
   sigaction(SIGRTMIN, &previous_action_, nullptr);
 }
 
-Host::Ticking::Ticking(const Host& host) : timer_(host.timer_) {
-  const itimerspec periodic{{0, tick.ns()}, {0, tick.ns()}};
-  timer_settime(timer_, 0, &periodic, nullptr);
+Host::Ticking::Ticking(const Host& host) {
+  if (!host.keeps_ticking_) set_ticks(*(timer_ = host.timer_), tick);
 }
 
 Host::Ticking::~Ticking() {
-  const itimerspec off{};
-  timer_settime(timer_, 0, &off, nullptr);
+  if (timer_) set_ticks(*timer_, Duration());
+}
+
+void Host::keep_ticking() {
+  keeps_ticking_ = true;
+  set_ticks(timer_, tick);
 }
 
 }  // namespace lockstep::sim::supervisor

@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include <memory>
+#include <optional>
 
 #include "core/base/time.hpp"
 
@@ -23,20 +24,24 @@ class Host {
 
   static constexpr Duration tick = milliseconds(10);
 
-  // While this exists, blocking calls of this thread fail with EINTR once in every tick.
+  // While this exists, this thread's waitpid() with the option __WALL returns 0 once in every tick.
+  // Other calls are restarted if the kernel allows that.
   class Ticking {
    public:
     explicit Ticking(const Host& host);
     ~Ticking();
 
    private:
-    timer_t timer_;
+    std::optional<timer_t> timer_;
   };
+  // Ticks from now on, which saves two system calls for each Ticking.
+  void keep_ticking();
 
  private:
   cpu_set_t allowed_{};
   struct sigaction previous_action_ {};
   timer_t timer_{};
+  bool keeps_ticking_ = false;
 };
 
 }  // namespace lockstep::sim::supervisor

@@ -60,6 +60,7 @@ int Supervisor::await_stop(Thread& thread) {
       note_death(thread, status);
       throw ThreadDied();
     }
+    if (found == 0) errno = EINTR;  // see Host::Ticking
     if (errno == ECHILD && thread.id != thread.process_id) {
       thread.id = thread.process_id;  // exec gives a thread the id of its process
     } else if (errno != EINTR) {
@@ -142,10 +143,13 @@ void Supervisor::on_clone(Thread& thread, bool is_vfork) {
   const bool is_process = Tracee{id}.process() != thread.process_id;
   Thread& child = is_process ? add_thread(id, id, thread.process_id)
                              : add_thread(id, thread.process_id, thread.parent_id);
-  if (is_process)
+  if (is_process) {
     child.group->vdso = thread.group->vdso;
-  else
+    child.group->go_call_site = thread.group->go_call_site;
+  } else {
     child.group = thread.group;
+  }
+  child.traps_cpuid = thread.traps_cpuid;
   await_stop(child);
   if (threads_.size() > most_threads)
     throw Stuck{"has more than " + std::to_string(most_threads) + " threads and processes"};
@@ -161,9 +165,11 @@ void Supervisor::on_exec(Thread& thread) {
   release_vfork_parent(thread.id);
   note_streams_closed_on_exec(thread);
   ThreadGroup& group = *thread.group;
-  group.files.clear();
+  forget_files(group);
+  group.go_call_site.reset();
   group.vdso = 0;
-  group.go_monitor = 0;
+  group.go_monitor = group.trapped_calls = 0;
+  group.has_random_device.reset();
   group.is_go = is_server_ && is_go_program(thread);
   attempt(thread);  // completes the exec
   try {
@@ -199,8 +205,8 @@ void Supervisor::reap(Thread& thread, int options) {
   while (thread.wait != Wait::gone) {
     int status = 0;
     const pid_t found = waitpid(thread.id, &status, __WALL | options);
-    if (found == 0) return;
-    if (found < 0 && errno == EINTR) continue;
+    if (found == 0 && options == WNOHANG) return;
+    if (found == 0 || (found < 0 && errno == EINTR)) continue;
     if (found < 0 || !WIFSTOPPED(status)) note_death(thread, status);
   }
 }
@@ -220,7 +226,7 @@ void Supervisor::note_death(Thread& thread, int status) {
   if (thread.id != thread.process_id) return;
   signals_pending_ = true;  // SIGCHLD
   release_vfork_parent(thread.id);
-  thread.group->files.clear();
+  forget_files(*thread.group);
   wake_changed_futexes(thread);
   for (Thread& other : threads_)
     if (other.parent_id == thread.id) other.parent_id = 0;

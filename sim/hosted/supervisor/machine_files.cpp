@@ -66,7 +66,7 @@ constexpr const char* mounted_root = "/dev/root / ext4 rw 0 0\nproc /proc proc r
 
 constexpr std::pair<const char*, const char*> fixed_machine_files[] = {
     {"/etc/resolv.conf", "nameserver 127.0.0.1\noptions timeout:1 attempts:1\n"},
-    {"/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\nservices: files\n"},
+    {"/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\nservices: files\n"},
     {"/etc/host.conf", "multi on\n"},
     {"/etc/gai.conf", ""},
     {"/etc/timezone", "Etc/UTC\n"},

@@ -67,7 +67,7 @@ void Supervisor::control_file(Thread& thread) {
   }
   if (operation != F_GETLK && operation != F_GETOWN_EX && operation != F_SETLKW &&
       operation != F_OFD_SETLKW)
-    return;  // only an extension has asked for this stop
+    return;  // this stop has another purpose
   const long result = attempt(thread);
   if (result == 0 && operation == F_GETLK) {
     auto lock = thread.read<struct flock>(thread.argument(2));

@@ -82,9 +82,12 @@ bool Supervisor::take_shortcut(Thread& thread) {
   if (number == SYS_epoll_wait || (number == SYS_epoll_pwait && thread.argument(4) == 0)) {
     const std::optional<bool> ready = thread.int_argument(2) > 0 ? is_ready(thread) : std::nullopt;
     if (ready != false) return ready && pass(cost_of_call);
+    // Go rounds its timeout down to milliseconds, and would then wait for another one.
+    const bool is_go_timer =
+        thread.group->is_go && number == SYS_epoll_pwait && thread.int_argument(3) > 1;
     std::optional<Instant> deadline = thread.retrying ? thread.deadline : std::nullopt;
     if (const int timeout = thread.int_argument(3); timeout >= 0 && !thread.retrying)
-      deadline = clock_ + milliseconds(timeout);
+      deadline = clock_ + milliseconds(timeout) + (is_go_timer ? milliseconds(1) : Duration());
     finish_or_wait(thread, -EINTR, deadline);
     return true;
   }

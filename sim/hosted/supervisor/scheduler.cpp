@@ -143,8 +143,16 @@ int Supervisor::run_to_next_stop(Thread& thread, int signal) {
   }
   if (!thread.retrying) ++changes_;
   grant_readings(thread);
+  renew_offers(thread);
   thread.resume(signal);
-  const int status = await_stop(thread);
+  int status = await_stop(thread);
+  for (; thread.preempted && is_in_diversion(thread); status = await_stop(thread)) {
+    if (status >> 16 != PTRACE_EVENT_STOP) break;
+    thread.polling = 0;  // it must leave that code before another thread runs
+    grant_readings(thread);
+    thread.resume();
+  }
+  collect_used_offers(thread);
   switch (status >> 16) {
     case PTRACE_EVENT_SECCOMP: handle_call(thread); break;
     case PTRACE_EVENT_CLONE:
@@ -177,6 +185,7 @@ void Supervisor::handle_call(Thread& thread) {
   }
   thread.call = call;
   thread.at_entry = true;
+  if (!thread.retrying && end_cpuid_trap(thread)) return;
   const Preemption preemption = choose_preemption(thread);
   if (preemption == Preemption::before_call) {
     thread.set(call.repeating());
@@ -214,6 +223,7 @@ void Supervisor::dispatch(Thread& thread) {
   }
   thread.retrying = false;
   if (!is_server_) return;
+  offer_stream(thread);
   if (note_descriptor_change(thread.call) && thread.at_entry && thread.wait == Wait::none)
     thread.passed = true;  // or another thread could bring the descriptor back into the cache
   forget_closed_files(thread, thread.call);

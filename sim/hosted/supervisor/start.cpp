@@ -3,6 +3,7 @@
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
@@ -110,14 +111,18 @@ Supervisor::Supervisor(const Command& command, const VirtualHost& host)
       first_virtual_id_(static_cast<pid_t>(entropy_.between(least_virtual_id, greatest_first_id))),
       facts_(host.facts),
       is_server_(host.facts != nullptr || host.network != nullptr || host.disk != nullptr),
-      has_companions_(!command.companions.empty()) {
+      has_companions_(!command.companions.empty()),
+      network_(host.network) {
   for (Extension* const extension : {host.network, host.disk}) {
     if (extension == nullptr) continue;
     Installed& installed = extensions_.emplace_back(Installed{extension, {}});
     for (const long number : extension->calls())
       installed.calls.set(static_cast<std::size_t>(number));
   }
-  if (is_server_) allow_many_descriptors();
+  if (is_server_) {
+    allow_many_descriptors();
+    host_->keep_ticking();
+  }
   start_command(command, command.arguments, !has_companions_);
   for (const std::vector<std::string>& arguments : command.companions)
     start_command(command, arguments, &arguments == &command.companions.back());
@@ -172,10 +177,12 @@ void Supervisor::install_filter() const {
   for (const auto& [number, handler] : handlers()) filter.add(number, trace);
   for (const int operation : {F_GETLK, F_SETLKW, F_OFD_SETLKW, F_SETOWN, F_GETOWN_EX})
     filter.add(SYS_fcntl, trace, {{1, static_cast<unsigned>(operation)}});
+  if (is_server_) filter.add(SYS_fcntl, trace, {{1, F_SETFL}});  // for offer_stream()
   filter.add(SYS_fcntl, allow);
   for (const auto& [number, handler] : rare_handlers()) filter.add(number, trace);
   if (is_server_) {
     for (const auto& [number, handler] : server_handlers()) filter.add(number, trace);
+    filter.add(SYS_ioctl, trace, {{1, FIONBIO}});
     filter.add_from(first_call_after_linux_6_1, SECCOMP_RET_ERRNO | ENOSYS);
     // The kernel's copy of that vector leads to the real clocks.
     filter.add(SYS_prctl, SECCOMP_RET_ERRNO | EINVAL, {{0, read_auxiliary_vector}});

@@ -10,8 +10,8 @@
 // outcome is known in advance, without changing the run.
 //
 // A server also gets a simulated network and disk (extension.hpp) and an invented machine
-// (host_facts.hpp). More calls are then intercepted, and readiness.cpp and go_runtime.cpp avoid
-// further stops.
+// (host_facts.hpp). More calls are then intercepted, and readiness.cpp, go_runtime.cpp and
+// go_streams.cpp avoid further stops.
 #pragma once
 #ifdef __x86_64__
 
@@ -56,7 +56,10 @@ struct ThreadGroup {
   std::optional<int> unreported_status;  // of a stop or a continuation, for wait4()
   bool is_go = false;
   pid_t go_monitor = 0;
-  Descriptor handle;                               // a pidfd
+  std::optional<Address> go_call_site;    // the diverted system call; 0 if there is no such place
+  int trapped_calls = 0;                  // those of threads that trap cpuid
+  std::optional<bool> has_random_device;  // of C++, which asks cpuid whenever it is constructed
+  Descriptor handle;                      // a pidfd
   std::map<int, std::unique_ptr<OpenFile>> files;  // the descriptors that were looked up
 };
 
@@ -95,10 +98,11 @@ struct Thread : Tracee {
 
   std::shared_ptr<ThreadGroup> group = {};
   Duration cpu = {};
-  bool at_entry = false;       // the kernel has not started `call`
-  bool passed = false;         // the kernel must execute `call` before anything else happens
-  bool in_extension = false;   // an extension has blocked `call`
-  bool interruptible = true;   // by a signal handler
+  bool at_entry = false;      // the kernel has not started `call`
+  bool passed = false;        // the kernel must execute `call` before anything else happens
+  bool in_extension = false;  // an extension has blocked `call`
+  bool interruptible = true;  // by a signal handler
+  bool traps_cpuid = false;
   bool on_wall_clock = false;  // its deadline moves when the wall clock jumps
 
   [[nodiscard]] Address argument(int index) { return call.argument(index); }
@@ -291,6 +295,7 @@ class Supervisor final : public Process {
   bool retry_in_place(Thread& thread);
   const OpenFile* open_file(const Thread& thread, int descriptor);
   void forget_closed_files(const Thread& thread, Registers call);
+  void forget_files(ThreadGroup& group);
 
   // readiness.cpp: a server's calls that are known to complete, or to block.
   bool take_shortcut(Thread& thread);
@@ -301,6 +306,15 @@ class Supervisor final : public Process {
   [[nodiscard]] static bool is_go_program(const Thread& thread);
   Duration prolong_monitor_sleep(Thread& thread, Duration length);
   void alert_monitor(Thread& waiting);
+
+  // go_streams.cpp
+  void offer_stream(Thread& thread);
+  void divert_go_calls(Thread& thread);
+  void renew_offers(const Thread& thread);
+  bool renew_offer(int descriptor);
+  void collect_used_offers(Thread& thread);
+  void withdraw_offers(const ThreadGroup& group, unsigned first = 0, unsigned last = ~0U);
+  [[nodiscard]] bool is_in_diversion(const Thread& thread) const;
 
   // machine.cpp and machine_files.cpp: the invented machine.
   static void add_machine_calls(CallTable& table);
@@ -318,6 +332,7 @@ class Supervisor final : public Process {
   void rewrite_auxiliary_vector(Thread& thread);
   bool emulate_instruction(Thread& thread);
   void hide_random_instructions(Thread& thread);
+  bool end_cpuid_trap(Thread& thread);
   void identify_processor(Registers& registers);
 
   std::shared_ptr<Host> host_ = Host::shared();
@@ -368,6 +383,9 @@ class Supervisor final : public Process {
   std::map<std::pair<unsigned, unsigned>, std::array<unsigned, 4>> processor_leaves_;
   int timer_files_ = 0;
   bool has_companions_;
+  Extension* network_;
+  std::shared_ptr<ThreadGroup> offered_to_;
+  std::map<int, const OpenFile*> offered_;  // by descriptor of that process
 };
 
 // Throws BadArgument unless the time is valid.

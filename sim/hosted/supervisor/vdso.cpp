@@ -118,7 +118,7 @@ struct Vdso::Memory {
 
 // A process attaches System V memory with one call and no descriptor. Linux allows that even after
 // IPC_RMID, which frees the segment when its last process ends.
-Vdso::Vdso() : segment_(shmget(IPC_PRIVATE, spare_offset + spare_size, 0700)) {
+Vdso::Vdso() : segment_(shmget(IPC_PRIVATE, streams_offset + streams_size, 0700)) {
   static_assert(sizeof(Memory) <= spare_offset);
   if (segment_ < 0) return;
   void* const address = shmat(segment_, nullptr, 0);

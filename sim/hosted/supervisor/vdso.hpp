@@ -33,6 +33,8 @@ class Vdso {
 
   // The segment also has room for the arguments of calls that the supervisor changes.
   static constexpr std::size_t spare_offset = 8192, spare_size = 32 << 10;
+  // After that come the code and the data of go_streams.cpp.
+  static constexpr std::size_t streams_offset = spare_offset + spare_size, streams_size = 576 << 10;
   [[nodiscard]] char* start() const { return reinterpret_cast<char*>(memory_); }
 
  private:

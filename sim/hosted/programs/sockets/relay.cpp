@@ -108,6 +108,36 @@ bool SocketRelay::dispatch(Call& call, Entry& entry) {
   return true;
 }
 
+std::optional<SocketRelay::Offer> SocketRelay::offer(const supervisor::OpenFile& file,
+                                                     std::size_t most) {
+  const auto found = by_inode_.find(file.status.st_ino);
+  if (found == by_inode_.end() || !found->second->is_tcp()) return std::nullopt;
+  Entry& entry = *found->second;
+  entry.is_offered = true;
+  const SocketStatus status = transport_.status(entry.id);
+  Offer offer;
+  if (status.state != State::connected || status.error != 0) return offer;
+  const std::size_t buffer = transport_.options(entry.id).send_buffer;
+  if (!status.write_shut) offer.room = buffer - std::min(buffer, status.unsent);
+  if (status.read_shut || status.unread > most) return offer;
+  offer.unread.emplace();
+  if (status.unread > 0) transport_.receive(entry.id, *offer.unread, most, true);
+  return offer;
+}
+
+// An earlier use may have caused a reset. The written bytes are then lost, as if they had left
+// before the reset arrived, and the next call gets the error.
+void SocketRelay::use_offer(const supervisor::OpenFile& file, std::size_t read,
+                            std::string_view written) {
+  const Entry& entry = *by_inode_.at(file.status.st_ino);
+  const SocketStatus status = transport_.status(entry.id);
+  if (std::string bytes; read > 0 && status.unread > 0) transport_.receive(entry.id, bytes, read);
+  if (!written.empty() && status.error == 0) transport_.send(entry.id, written);
+  transport_.exchange_locally();
+  show(entry, file.copy.get());
+  show_changes();
+}
+
 SocketRelay::Entry* SocketRelay::find(Call& call, int descriptor) {
   if (entries_.empty()) return nullptr;
   const supervisor::OpenFile* const file = call.file(descriptor);
@@ -144,6 +174,7 @@ SocketStatus SocketRelay::status_to_show(const Entry& entry) const {
 }
 
 void SocketRelay::show(const Entry& entry, int near) {
+  if (entry.is_offered) revise_offer(entry.inode);
   if (readiness_.show(entry.id, status_to_show(entry), near)) wake();
 }
 
@@ -152,6 +183,7 @@ void SocketRelay::show_changes() {
 }
 
 void SocketRelay::notice_closes() {
+  if (!take_closing()) return;
   const std::vector<SocketId> closed = readiness_.take_closed();
   if (closed.empty()) return;
   for (const SocketId id : closed) {

@@ -34,6 +34,9 @@ class SocketRelay final : public Relay {
   std::vector<long> calls() const override;
   bool handle(supervisor::Call& call) override;
   void settle(Instant /*now*/) override { notice_closes(); }
+  std::optional<Offer> offer(const supervisor::OpenFile& file, std::size_t most) override;
+  void use_offer(const supervisor::OpenFile& file, std::size_t read,
+                 std::string_view written) override;
 
  private:
   using Call = supervisor::Call;
@@ -49,6 +52,7 @@ class SocketRelay final : public Relay {
     ino_t inode = 0;
     bool is_connecting = false;  // until connect() has returned the outcome
     bool connect_blocks = false;
+    bool is_offered = false;
     std::deque<std::string> netlink_replies = {};
 
     [[nodiscard]] bool is_tcp() const { return type == SOCK_STREAM; }
