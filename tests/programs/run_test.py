@@ -21,6 +21,18 @@ sys.path.insert(0, str(HERE.parent / "cli"))
 from support import Checks, program_from_arguments  # noqa: E402
 
 CLIENT = {"http": {"put": {"path": "/{key}/{value}"}, "get": {"path": "/{key}", "absent": 404}}}
+MORTAL = """from dataclasses import dataclass
+from lockstep import Machine, on_request
+
+@dataclass
+class Kill:
+    pass
+
+class Mortal(Machine):
+    @on_request
+    def kill(self, request: Kill) -> None:
+        pass
+"""
 
 
 def put(at, key="a"):
@@ -80,6 +92,8 @@ def process_faults(cases):
     cases.equal(cases.run("a pause", scenario({**at, "pause": "n1"}), 0).operation(2), ("ok", 708), "it delays a put")
     for action in ("kill", "crash", "pause", "isolate", "stall_disk"):
         cases.run(f"the final phase ends {action}", scenario({"at": "300 ms", action: "n1"}), 0)
+    last = cases.run("a fault that ends with the run", scenario({"at": "1 s", "crash": "n1", "for": "1 s"}), 0)
+    cases.equal(last.file("trace.ndjson").count("restarted n1"), 1, "it restarts the node once")
     jumped = cases.run("a clock jump", scenario({"at": "300 ms", "clock": {"who": "n1", "jump": "-1 h"}}), 0)
     before, after = re.findall(r"PUT . wall (\d+) monotonic (\d+)", jumped.file("node-logs/n1.log"))[:2]
     cases.equal([round(int(b) - int(a), -1) for a, b in zip(before, after)], [-3600, 0], "it moves only the wall clock")
@@ -125,8 +139,13 @@ def exits(cases):
               1, "restart: n1 ended 3 times", "cannot read the log")
     cases.run("an exit at the start", scenario(config={"files": {}}), 65, "config.command: the program on n1 exited",
               "cannot open the log: No such file")
+    late = scenario(config={"commands": ["store 1 sync", ["sh", "-c", "sleep 1.5; exec ./store 8000 sync"]]})
+    del late["config"]["command"]
+    waited = cases.run("a slow start", late, 0, "the clients waited 1.5")
+    cases.equal(waited.operation(1)[0], "ok", "clients wait for the server")
     cases.run("a wrong port", scenario(config={"command": "store 8001 sync"}), 65,
               "does not listen on port 8000 (only on 8001)")
+    cases.run("no log line", scenario(config={"ready": "open"}), 65, "has not logged 'open' after 30 s")
     cases.run("a missing program", scenario(config={"command": "no-such-store"}), 65, "no program 'no-such-store'")
     cases.run("a missing package", scenario(config={"packages": ["absent"]}), 65, "absent is not unpacked",
               env={"LOCKSTEP_PACKAGES": str(cases.folder)})
@@ -152,6 +171,12 @@ def keys(cases):
     for line in ("made 2", '1 {"a": 1}', "n1=10.0.0.1:2001;n2=10.0.0.2:2002 {name} {other}", "{all(;):{name}",
                  "[hello 10.0.0.1][-p][n1][2 $HOME][/node]"):
         cases.that(line in log, f"the log has {line}", log)
+    (cases.folder / "package").mkdir()
+    for name, text in (("main.py", "import sys, package"), ("package/__init__.py", "from other import x"),
+                       ("other.py", "x = print('imported')")):
+        (cases.folder / name).write_text(text)
+    script = without_clients({"command": [sys.executable, "-S", "main.py"], "on_exit": "stay_down"})
+    cases.that("imported" in cases.run("a script brings its modules", script, 0).file("node-logs/n1.log"), "it ran")
     for change, text in (({"config": {"command": "store {adress}"}}, "did you mean {address}"),
                          ({"config": {"command": "store {port.peer}"}}, "a port that n1 does not have"),
                          ({"config": {"command": "store > out"}}, "needs a shell"),
@@ -162,6 +187,14 @@ def keys(cases):
         (cases.folder / "case.json").write_text(json.dumps(scenario(**change)))
         answer = cases.command("validate", "case.json")
         cases.that(answer.code == 65 and text in answer.err + answer.out, f"validate says {text}", answer)
+
+
+def own_verb(cases):
+    (cases.folder / "mortal.py").write_text(MORTAL)
+    content = {"format": 1, "title": "t", "protocol": "mortal.py", "nodes": 1, "duration": "1 s",
+               "faults": [{"at": "1 ms", "kill": "n1"}]}
+    trace = cases.run("a protocol with a verb kill of its own", content, 0).file("trace.ndjson")
+    cases.that('"event":"requested"' in trace and '"kind":"kill"' not in trace, "it gets its request", trace)
 
 
 def commands(cases):
@@ -179,7 +212,7 @@ def commands(cases):
     (cases.folder / "sweep.json").write_text(json.dumps(content | {"sweep": {"disk.latency": ["1 ms", "9 ms"]}}))
     answer = cases.command("sweep", "sweep.json", "--fabric", "loop", "--jobs", "1")
     cases.equal(answer.code, 0, "a sweep", answer)
-    for words in (("explore", "kept.json"), ("run", "kept.json", "--on", "processes")):
+    for words in (("explore", "kept.json"), ("debug", "kept.json"), ("run", "kept.json", "--on", "processes")):
         answer = cases.command(*words)
         cases.that(answer.code == 65 and "whole programs" in answer.err, f"{words} is refused", answer)
 
@@ -187,8 +220,8 @@ def commands(cases):
     moved = shutil.move(heir.summary["path"], cases.folder / "far/moved")
     answer = cases.command("replay", moved)
     cases.that(answer.code == 0 and first.summary["digest"] in answer.out, "a result has its files", answer)
-    cases.command("bundle", moved, "-o", "bundle.zip")
-    answer = cases.command("replay", "bundle.zip")
+    cases.command("bundle", moved, "-o", "all.tar.zst")
+    answer = cases.command("replay", "all.tar.zst")
     cases.that("could execute a program" in answer.out + answer.err, "a bundle's programs are not run", answer)
 
 
@@ -197,7 +230,7 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         cases = Cases(program, pathlib.Path(folder))
         subprocess.run(["cc", "-o", cases.folder / "store", HERE / "run_store.c"], check=True)
-        for group in (process_faults, network_faults, disk_faults, triggers, exits, keys, commands):
+        for group in (process_faults, network_faults, disk_faults, triggers, exits, keys, own_verb, commands):
             if group.__name__ in (sys.argv[2:] or [group.__name__]):
                 group(cases)
     return cases.finish()

@@ -15,9 +15,9 @@ KNOWN = {
         ("sim/base/process/child.cpp", "unreaped_children"), ("sim/base/process/heartbeat.hpp", "current"),
         ("sim/program/common/interrupts.cpp", "interrupt_came"), ("sim/program/run/run.cpp", "interrupted_note"),
         ("sim/hosted/child/in_process.cpp", "interpreter_host")],
-    "belongs to the thread: its processor core, its timer and its idle interpreters": [
+    "belongs to the thread: its processor core, its timer, its scratch folder and its idle interpreters": [
         ("sim/hosted/child/shared_core.hpp", "turn_"), ("sim/hosted/supervisor/host.cpp", "current"),
-        ("sim/hosted/child/client.cpp", "idle")],
+        ("sim/hosted/child/client.cpp", "idle"), ("sim/hosted/programs/disk/scratch.cpp", "current")],
     "belongs to the Python interpreter, of which a process has one": [
         ("sim/hosted/child/in_process.cpp", "interpreter_host"), ("sim/hosted/child/native/hosting.cpp", "served"),
         ("sim/hosted/child/native/python.hpp", "library"),
@@ -33,7 +33,7 @@ KNOWN = {
         *(("sim/world/fabric/simgrid_platform.cpp", name) for name in ("arguments", "instance", "pointers", "count"))],
     "is a cache that affects no result": [
         ("sim/protocols/flood/format.cpp", "kept"), ("sim/real/ed25519.cpp", "valid_signatures"),
-        ("sim/real/ed25519.cpp", "public_keys")],
+        ("sim/real/ed25519.cpp", "public_keys"), ("sim/hosted/programs/sockets/readiness.cpp", "events")],
     "has no data members": [("sim/world/simulated.hpp", "stateless")],
     # ChoiceSource::below, quorum::Scheme and the C library's functions have no parameter for a context.
     "is reached from inside a state machine's own code, and is read only around the call to that code": [

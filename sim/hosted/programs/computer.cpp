@@ -137,7 +137,8 @@ std::optional<Instant> Computer::new_timer(std::optional<Instant> due) {
   return timer_ = due;
 }
 
-void Computer::start(const std::vector<Arguments>& commands) {
+void Computer::start(const std::vector<Arguments>& commands, bool is_preparation) {
+  is_preparation_ = is_preparation;
   supervisor::Command command{commands.front(), disk_->real_folder(), settings_.cpu_limit,
                               settings_.preemption};
   command.environment = launch_.environment;
@@ -156,7 +157,7 @@ void Computer::stop() {
   if (!process_) return;
   process_.reset();
   relay_->program_ended();
-  record_lines(log_.finish(site_.run.now));
+  finish_log();
 }
 
 supervisor::Step Computer::run(std::string_view input) {
@@ -176,7 +177,7 @@ supervisor::Step Computer::run(std::string_view input) {
                               "has a thread that spins, which may keep the run from repeating");
   if (step.state != supervisor::Step::State::running) {
     stop();
-    record(ProgramEvent::Kind::exited, step.reason);
+    if (!is_preparation_ || !has_succeeded(step)) record(ProgramEvent::Kind::exited, step.reason);
   }
   return step;
 }
@@ -184,11 +185,13 @@ supervisor::Step Computer::run(std::string_view input) {
 void Computer::apply_disk_faults() {
   const DiskFaults& faults = site_.simulator.disk_faults(id_.value() - 1);
   disk_->set_full(faults.full);
-  // A server may also give up because statfs() shows no space.
-  has_met_disk_error_ = has_met_disk_error_ || faults.full;
   if (std::exchange(is_sync_doomed_, faults.fails) != faults.fails)
     disk_->set_failing(faults.fails);
-  if (faults.stalls && disk_->is_syncing()) site_.run.witnesses.insert("disk_stalled");
+}
+
+bool Computer::has_disk_trouble() const {
+  const DiskFaults& faults = site_.simulator.disk_faults(id_.value() - 1);
+  return has_met_disk_error_ || faults.full || (faults.stalls && disk_->is_syncing());
 }
 
 void Computer::record_disk_events() {
@@ -197,6 +200,8 @@ void Computer::record_disk_events() {
     switch (event.kind) {
       case DiskEvent::Kind::sync_began:
         record(Kind::sync_began, std::move(event.path), event.sync);
+        if (!is_client(id_) && site_.simulator.disk_faults(id_.value() - 1).stalls)
+          site_.run.witnesses.insert("disk_stalled");
         break;
       case DiskEvent::Kind::sync_ended: record(Kind::sync_ended, {}, event.sync); break;
       case DiskEvent::Kind::sync_failed:
@@ -208,6 +213,7 @@ void Computer::record_disk_events() {
       case DiskEvent::Kind::no_space:
         record(Kind::disk_error, event.path + ": disk full");
         site_.run.witnesses.insert("disk_full");
+        has_met_disk_error_ = true;
         break;
     }
   }
@@ -220,7 +226,7 @@ bool Computer::power_failure(Instant clock, bool torn) {
   timer_.reset();
   traffic_ = earlier_traffic_ = 0;
   is_sync_doomed_ = false;
-  record_lines(log_.finish(site_.run.now));
+  finish_log();
   record_disk_events();
   Random random(site_.run.seed_for(Purpose::disk_faults, id_.value(), boots_));
   const std::vector<LostChanges> lost = disk_->power_failure(clock, torn ? &random : nullptr);
@@ -238,6 +244,8 @@ void Computer::jump_wall_clock(Duration by) {
   facts_.wall_clock_offset = facts_.wall_clock_offset + by;
   program_wakes_ = clock_;
 }
+
+void Computer::finish_log() { record_lines(log_.finish(site_.run.now)); }
 
 void Computer::record_lines(std::vector<std::string> lines) {
   for (std::string& line : lines) {

@@ -32,6 +32,10 @@ struct Site {
   RunState& run;
 };
 
+[[nodiscard]] inline bool has_succeeded(const supervisor::Step& step) {
+  return step.reason.ends_with("exited with code 0");
+}
+
 class Computer {
  public:
   // A machine without a program offers a bare transport. Throws ScenarioError.
@@ -44,13 +48,14 @@ class Computer {
   // The time to set the machine's timer to, unless the timer is right. `due` is the owner's time.
   [[nodiscard]] std::optional<Instant> new_timer(std::optional<Instant> due);
 
-  // REQUIRES: no program is running.
-  void start(const std::vector<Arguments>& commands);
+  // The success of a preparation is no exit for the trace. REQUIRES: no program is running.
+  void start(const std::vector<Arguments>& commands, bool is_preparation = false);
   void stop();
   // Runs the program if anything is due, and stops it if it has ended. Logs a node's stdout too.
   supervisor::Step run(std::string_view input);
 
   bool power_failure(Instant clock, bool torn);  // true if writes were lost
+  void finish_log();
   void wipe() { disk_->wipe(); }
   void make_durable() { disk_->make_durable(); }
   void stall_disk(Instant clock, bool stalls) { disk_->set_stalled(clock, stalls); }
@@ -64,7 +69,8 @@ class Computer {
   // These concern the latest program.
   [[nodiscard]] const ProgramLog& log() const { return log_; }
   [[nodiscard]] bool has_logged_ready() const { return has_logged_ready_; }
-  [[nodiscard]] bool has_met_disk_error() const { return has_met_disk_error_; }
+  // Whether a call has failed because of the disk, or the node's disk is full or stalled now.
+  [[nodiscard]] bool has_disk_trouble() const;
   // The packets with new data for other nodes in the last one to two seconds.
   [[nodiscard]] std::uint64_t recent_traffic() const;
 
@@ -95,7 +101,7 @@ class Computer {
   std::unique_ptr<supervisor::Process> process_;  // is destroyed before the disk and the relay
 
   ProgramLog log_;
-  bool has_logged_ready_ = false, has_met_disk_error_ = false;
+  bool is_preparation_ = false, has_logged_ready_ = false, has_met_disk_error_ = false;
   bool is_sync_doomed_ = false;  // the disk knows of the fault `fail_sync`
   std::int64_t traffic_second_ = 0;
   std::uint64_t traffic_ = 0, earlier_traffic_ = 0;  // in that second, and in the one before

@@ -88,6 +88,7 @@ class Launcher {
   [[nodiscard]] const std::vector<NamedFile>& inputs() const { return inputs_; }
 
   [[nodiscard]] Launch finish() && {
+    refuse_files_in_files();
     extend_search_path("PATH", {"usr/bin", "usr/sbin", "bin", "sbin"});
     extend_search_path("LD_LIBRARY_PATH",
                        {"usr/lib/x86_64-linux-gnu", "lib/x86_64-linux-gnu", "usr/lib"});
@@ -122,9 +123,13 @@ class Launcher {
   }
 
   [[nodiscard]] const InitialFile* file_named(const fs::path& name) const {
-    const auto found =
-        std::ranges::find(launch_.files, name.lexically_normal().string(), &InitialFile::path);
-    return found == launch_.files.end() ? nullptr : &*found;
+    const auto found = places_of_files_.find(name.lexically_normal());
+    return found == places_of_files_.end() ? nullptr : &launch_.files[found->second];
+  }
+
+  void keep(const fs::path& name, std::string contents, bool is_executable) {
+    places_of_files_[name.lexically_normal()] = launch_.files.size();
+    launch_.files.push_back({name.lexically_normal(), std::move(contents), is_executable});
   }
 
   std::string expanded(const std::string& text) {
@@ -173,8 +178,7 @@ class Launcher {
     if (file_named(name) != nullptr) return;
     const fs::path source = source_of(written);
     if (!fs::is_directory(source)) {
-      launch_.files.push_back(
-          {name.lexically_normal(), read_input(written, source), is_executable_file(source)});
+      keep(name, read_input(written, source), is_executable_file(source));
       return;
     }
     std::set<fs::path> entries;  // in a fixed order
@@ -187,23 +191,34 @@ class Launcher {
       const fs::path rest = entry.lexically_relative(source);
       if (file_named(name / rest) != nullptr) continue;
       const fs::path kept = fs::path(is_in_package ? written : name_of_copy(written)) / rest;
-      launch_.files.push_back(
-          {(name / rest).lexically_normal(), read_input(kept, entry), is_executable_file(entry)});
+      keep(name / rest, read_input(kept, entry), is_executable_file(entry));
     }
   }
 
   // With the Python modules that it imports from its own folder.
   void copy_program_file(const fs::path& written, const fs::path& name) {
-    if (file_named(name) != nullptr) return;
+    std::size_t next = launch_.files.size();
     copy(written, name);
-    if (name.extension() != ".py" || file_named(name) == nullptr) return;
-    for (const std::string& module : imported_modules(file_named(name)->contents)) {
-      const fs::path sibling = written.parent_path() / module;
-      const auto package = beside(sibling);
-      if (package && is_plain_file(fs::path(*package) / "__init__.py")) {
-        copy(sibling, name.parent_path() / module);
-      } else if (beside(sibling.string() + ".py")) {
-        copy_program_file(sibling.string() + ".py", name.parent_path() / (module + ".py"));
+    if (name.extension() != ".py") return;
+    for (; next < launch_.files.size(); ++next) {
+      if (!launch_.files[next].path.ends_with(".py")) continue;
+      for (const std::string& module : imported_modules(launch_.files[next].contents)) {
+        const auto folder = beside(written.parent_path() / module);
+        const bool is_package = folder && is_plain_file(fs::path(*folder) / "__init__.py");
+        const std::string file = is_package ? module : module + ".py";
+        if (file_named(name.parent_path() / module / "__init__.py") == nullptr &&
+            beside(written.parent_path() / file))
+          copy(written.parent_path() / file, name.parent_path() / file);
+      }
+    }
+  }
+
+  void refuse_files_in_files() const {
+    for (const InitialFile& file : launch_.files) {
+      for (fs::path up = fs::path(file.path).parent_path(); !up.empty(); up = up.parent_path()) {
+        if (file_named(up) != nullptr)
+          fail("files",
+               in_quotes(up.string()) + " is both a file and a folder; rename one of them");
       }
     }
   }
@@ -220,7 +235,7 @@ class Launcher {
       }
     }
     const bool is_executable = text.starts_with("#!");
-    launch_.files.push_back({name, std::move(text), is_executable});
+    keep(name, std::move(text), is_executable);
   }
 
   Arguments words_of(const CommandLine& line) {
@@ -300,6 +315,7 @@ class Launcher {
   Places places_;
   std::map<std::string, std::string> environment_;
   Launch launch_;
+  std::map<std::string, std::size_t> places_of_files_;  // in launch_.files, by name
   std::vector<NamedFile> inputs_;
   std::uintmax_t copied_bytes_ = 0;
 };

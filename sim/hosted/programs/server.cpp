@@ -104,7 +104,7 @@ void Server::wipe() {
 
 void Server::start_next() {
   start_due_.reset();
-  if (!is_prepared()) return computer_.start({computer_.launch().prepare[prepared_]});
+  if (!is_prepared()) return computer_.start({computer_.launch().prepare[prepared_]}, true);
   computer_.start(computer_.launch().commands);
 }
 
@@ -132,27 +132,26 @@ bool Server::has_met_no_fault() const {
 
 void Server::judge_end(const supervisor::Step& step) {
   const Instant now = site_.run.now;
-  const bool has_succeeded = step.reason.ends_with("exited with code 0");
   const bool was_preparing = !is_prepared();
   const bool was_starting = !is_ready_ || now - started_at_ < first_moments;
   is_ready_ = false;
-  if (has_succeeded && was_preparing) {
+  if (has_succeeded(step) && was_preparing) {
     ++prepared_;
     computer_.make_durable();
     start_due_ = clock_;
     return;
   }
-  has_finished_ = has_succeeded && settings_.on_exit == NodeSettings::OnExit::stay_down;
+  has_finished_ = has_succeeded(step) && settings_.on_exit == NodeSettings::OnExit::stay_down;
   if (has_finished_) return;
 
   const bool is_stuck = step.state == supervisor::Step::State::stuck;
   const bool is_allowed = settings_.on_exit == NodeSettings::OnExit::restart && !is_stuck;
   const std::string line = computer_.log().telling_line(now);
-  const std::string what = fmt::format("{} at {}{}", step.reason, to_text(now),
-                                       line.empty() ? "" : "; its log has '" + line + "'");
+  const std::string log = line.empty() ? "" : "; its log has '" + line + "'";
+  const std::string what = fmt::format("{} at {}{}", step.reason, to_text(now), log);
   if (site_.run.faults.strike_number() == 0 && was_starting && (!is_allowed || was_preparing)) {
-    refuse(was_preparing ? "prepare" : "command", what,
-           has_succeeded
+    refuse(was_preparing ? "prepare" : "command", step.reason + log,
+           has_succeeded(step)
                ? "a server must keep running; if it is meant to end, set on_exit to \"stay_down\""
                : "correct its command or its files");
   }
@@ -161,9 +160,9 @@ void Server::judge_end(const supervisor::Step& step) {
   // A server may call abort() on purpose. A start that fails during faults may succeed after them.
   const bool may_be_meant = !has_signal || step.reason.find("signal 6 ") != std::string::npos;
   const bool is_excused =
-      is_allowed || (may_be_meant && (computer_.has_met_disk_error() || was_starting));
+      is_allowed || (may_be_meant && (computer_.has_disk_trouble() || was_starting));
   if (is_stuck) {
-    violate(stuck_rule, what);
+    violate(stuck_rule, step.reason);
   } else if (calm_since_ && ++exits_in_calm_ == most_exits_in_calm) {
     violate(restart_rule,
             fmt::format("ended {} times after the end of all faults; the last time it {}",

@@ -47,6 +47,8 @@ FileSpec read_file_spec(const std::string& name, const Value& value) {
   if (name.empty() || path.is_absolute() || *path.begin() == "..")
     value.fail_at_key("is outside the node's folder; write a relative name without '..'");
   FileSpec file{path.string(), FileSpec::Kind::text, {}};
+  if (path == "." && !value.json().contains("copy"))
+    value.fail_at_key("is the node's folder; name a file, or 'copy' a folder");
   if (value.json().is_array()) {
     for (const Value& line : value.items()) file.source += read_plain_text(line) + "\n";
   } else if (!value.json().is_object()) {
@@ -214,7 +216,8 @@ void check_program(const Value& value, const Scenario& scenario, const Settings&
 
 void refuse_unsupported(Reader& top, const Scenario& scenario) {
   const auto refuse = [](const Value& place, const std::string& why) {
-    place.fail_at_key("does not apply to whole programs, " + why + "; leave it out");
+    place.fail_at_key("does not apply to whole programs, " + why +
+                      "; leave it out, and use 'run' or 'fuzz'");
   };
   const std::pair<const char*, const char*> keys[] = {
       {"until", "whose run ends after the final reads"},

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "core/text/to_text.hpp"
 #include "sim/hosted/supervisor/host.hpp"
 #include "sim/world/disk.hpp"
 #include "sim/world/faults/killed.hpp"
@@ -120,11 +121,16 @@ void Testbed::release_clients_if_ready() {
   const bool has_faults = site_->run.faults.strike_number() > 0 || !scenario_.down.empty();
   are_clients_released_ = has_faults ? std::ranges::any_of(servers_, &Server::is_ready)
                                      : std::ranges::all_of(servers_, &Server::is_ready);
-  if (are_clients_released_) site_->simulator.release_clients();
+  if (!are_clients_released_) return;
+  released_at_ = site_->run.now;
+  site_->simulator.release_clients();
 }
 
 void Testbed::supervise() {
   RunState& state = site_->run;
+  // A fault that ends at this instant goes first.
+  if (state.now >= limit_ && !state.agenda.empty() && state.agenda.next().at == state.now)
+    return state.faults.world().at(state.now, [this] { supervise(); });
   if (!are_clients_released_) release_clients_if_ready();
   // A fault with a delay may still strike after the limit.
   if (state.now >= limit_ && (!calm_since_ || state.faults.strike_number() != ended_strikes_)) {
@@ -196,6 +202,7 @@ void Testbed::conclude() {
 
 void Testbed::judge(Outcome& outcome) {
   RunState& state = site_->run;
+  for (Server& server : servers_) server.computer().finish_log();
   if (options_.listener) recorder_.flush();
   if (!is_concluded_ && !state.stopped) {
     outcome.verdict = RunVerdict::undecided;
@@ -221,9 +228,14 @@ void Testbed::amend(Outcome& outcome) const {
   if (settings_.client && !clients_)
     outcome.checks.skipped("the clients' history", "there is no workload",
                            "add one with 'clients'");
+  if (clients_ && released_at_ > Instant() + scenario_.duration / 2) {
+    outcome.reasons.push_back("warning: the clients waited " + to_text(released_at_) +
+                              " for the servers to become ready; make the duration longer");
+  }
   if (!calm_since_ || ended_strikes_ == 0) outcome.checks.remove(restart_rule);
   if (const std::string text = recorder_.unmodelled_text(); !text.empty())
-    outcome.checks.skipped("unmodelled behaviour", text, "see docs/reference/programs.md");
+    outcome.checks.skipped("the effect of unmodelled behaviour", text,
+                           "see the limits in docs/reference/programs.md");
   if (!supervisor::can_fix_addresses())
     outcome.checks.skipped("repeatability", "this host enforces random memory addresses",
                            "allow the call personality()");

@@ -50,7 +50,7 @@ class Testbed final : private RunLogic {
   const Instant limit_;  // the end of the workload and the faults
   bool are_clients_released_ = false, is_concluded_ = false;
   std::optional<Instant> calm_since_;  // from the limit on: when the faults were last ended
-  Instant healthy_since_;
+  Instant healthy_since_, released_at_;
   std::uint64_t ended_strikes_ = 0;
   std::size_t first_final_ = SIZE_MAX;
   CheckList client_checks_;

@@ -53,6 +53,7 @@ void Standstill::add(const TracedStep& step) {
 void Standstill::add(const TracedFault& fault) {
   const std::pair<std::string_view, std::string_view> conditions[] = {
       {"crash", "down"},
+      {"kill", "killed"},
       {"wipe", "down"},
       {"pause", "paused"},
       {"resume", "up"},
@@ -60,6 +61,12 @@ void Standstill::add(const TracedFault& fault) {
   for (const auto& [kind, condition] : conditions) {
     if (fault.kind != kind) continue;
     for (const NodeId node : fault.nodes) seen_[{node, false}].condition = condition;
+  }
+  // A killed node's machine stays up, so no step "started" follows its restart.
+  for (const NodeId node : fault.nodes) {
+    const auto seen = seen_.find({node, false});
+    if (fault.kind == "restart" && seen != seen_.end() && seen->second.condition == "killed")
+      seen->second.condition = "up";
   }
 }
 

@@ -115,7 +115,12 @@ void check_placement(const RunFlags& flags) {
   }
 }
 
+// Throws ScenarioError if the scenario cannot run on the chosen kind of node.
 bool uses_lockstepd(const RunFlags& flags, const Scenario& scenario) {
+  if (flags.on != "simulator" && runs_programs(*scenario.format)) {
+    throw ScenarioError(scenario.file, {}, "protocol",
+                        "whole programs run only in the simulator; leave out --on");
+  }
   if (flags.on != "processes" || flags.node == "generic") return false;
   const auto& names = protocols_in_lockstepd;
   if (is_built_in(scenario.protocol) &&
@@ -222,10 +227,6 @@ void print_verdict(const RunFlags& flags, const RunRecord& record, bool differs)
 int run(const RunFlags& flags) {
   const Scenario scenario = flags.scenario.load();
   const bool simulated = flags.on == "simulator";
-  if (!simulated && runs_programs(*scenario.format)) {
-    throw ScenarioError(scenario.file, {}, "protocol",
-                        "whole programs run only in the simulator; leave out --on");
-  }
   if (uses_lockstepd(flags, scenario) && flags.on_lockstepd == nullptr)
     return hand_over_to_harness(flags);
   const std::string program = simulated ? "" : find_node_program(flags);

@@ -115,7 +115,7 @@ class RunFolder:
         for number, line in enumerate(self._lines("trace.ndjson", "run with a trace"), 1):
             if line.startswith(b'{"type":"fault"'):
                 record = self._record("trace.ndjson", number, line)
-                if record["kind"] in ("crash", "refused"):
+                if record["kind"] in ("crash", "kill", "refused"):
                     for node in record.get("nodes", []):
                         close(node, record["t"] / NANOSECONDS)
             elif match := STEP.search(line):
@@ -150,7 +150,7 @@ def troubles(faults, end):
             if cut:
                 open_[("cut", "")] = at
         for node in fault["nodes"]:
-            if kind in ("crash", "refused"):
+            if kind in ("crash", "kill", "refused"):
                 close(("paused", node), at)
                 open_.setdefault(("down", node), at)
             elif kind in ("restart", "resume"):
