@@ -18,7 +18,7 @@
 namespace lockstep::sim {
 namespace {
 
-constexpr const char* unmodelled_check = "unmodelled behaviour";
+constexpr const char* unmodelled_check = "the effect of unmodelled behaviour";
 
 // When the first operation succeeded, rounded up. Without clients, nothing shows that.
 Duration start_of_service(const Scenario& scenario) {
