@@ -10,6 +10,10 @@ import socket
 import sys
 import time
 
+TYPE_CHECKING = False  # importing `typing` would slow down every start
+if TYPE_CHECKING:
+    from typing import Any
+
 AGENDA_PORT_OFFSET = 1700
 FILES_PER_NODE, LINES_PER_FILE = 4, 20000  # as in the scenario's `prepare`
 
@@ -20,7 +24,7 @@ class Failed(Exception):
 
 class Client:
     def __init__(self) -> None:
-        self.op: dict = {}
+        self.op: dict[str, Any] = {}
         self.deadline = 0.0
         self.session = ""
 
@@ -46,7 +50,7 @@ class Client:
             address = (host, int(port))
         raise Failed("too many redirects")
 
-    def call(self, method: str, path: str, body: str = "", offset: int = 0) -> dict:
+    def call(self, method: str, path: str, body: str = "", offset: int = 0) -> Any:
         status, content = self.http(method, path, body, offset)
         if status >= 300:
             # The calendar's 503 leaves the outcome open.
@@ -79,17 +83,17 @@ class Client:
         events = self.call("GET", "/events?from=2030-01-01&to=2030-02-01", "", AGENDA_PORT_OFFSET)["events"]
         return [text for key, text in (one["title"].split() for one in events) if key == self.op["key"]]
 
-    def fetch(self) -> dict:
+    def fetch(self) -> dict[str, Any]:
         owner, number = divmod(self.op["id"] % (len(self.op["nodes"]) * FILES_PER_NODE), FILES_PER_NODE)
         name, first = f"n{owner + 1}-{number}", (owner + 1) * 10 + number
         if self.call("POST", f"/v1/files/{name}/fetch")["outcome"] != "done":
             return {}
         status, content = self.http("GET", f"/v1/files/{name}")
-        if status == 200 and content.decode(errors="replace").split() != list(map(str, range(first, LINES_PER_FILE + 1))):
+        if status == 200 and content != b"".join(b"%d\n" % line for line in range(first, LINES_PER_FILE + 1)):
             return {"violation": "file differs", "text": f"{self.op['node']} serves a wrong copy of {name}"}
         return {"value": f"{name}: {status}"}
 
-    def perform(self, op: dict) -> dict:
+    def perform(self, op: dict[str, Any]) -> dict[str, Any]:
         self.op, self.deadline = op, time.monotonic() + op["timeout"]
         try:
             if op["op"] == "fetch":

@@ -10,7 +10,7 @@ def show(name, action):
     try:
         seen = action()
     except OSError as error:
-        seen = "unknown host" if isinstance(error, socket.gaierror) else errno.errorcode.get(error.errno, "timed out")
+        seen = {**errno.errorcode, socket.EAI_NONAME: "unknown host", None: "timed out"}.get(error.errno, error)
     print(f"{name}: {seen}")
 
 
@@ -50,6 +50,9 @@ def guard(tcp, udp, abstract, stream_path, datagram_path):
         show(name + " sendto", lambda: datagrams.sendto(b"x", address + "2") + len(receiver.recv(9)))
     show("names", lambda: [socket.gethostbyname(name) for name in ("n1", "localhost")])
     show("unknown name", lambda: socket.getaddrinfo("nobody.invalid", 80))
+    resolver = dial(("127.0.0.1", 53), kind=socket.SOCK_DGRAM)
+    resolver.send(b"id\1\0\0\1\0\0\0\0\0\0\2N1\0\0\1\0\1")
+    show("name server", lambda: socket.inet_ntoa(resolver.recv(512)[-4:]))
     show("interfaces", socket.if_nameindex)
     listener = socket.create_server(("127.0.0.1", 0))
     for _ in range(300):  # more than the test allows the simulator descriptors

@@ -54,11 +54,12 @@ def guard(program, checks, folder):
                 listener.listen()
         names = [*(str(one.getsockname()[1]) for one in listeners[:2]), abstract, wanted[4][2], wanted[5][2]]
         printed = observe(program, checks, folder, {"nodes": 1, "config": {"command": [*PROBE, "guard", *names]}}, {
-            **dict.fromkeys(["tcp", "mapped", "udp", "abstract", "abstract sendto", "abstract sendmsg"], "ECONNREFUSED"),
+            **dict.fromkeys(["tcp", "mapped", "udp", "abstract", "abstract sendto", "abstract sendmsg"],
+                            "ECONNREFUSED"),
             **dict.fromkeys(["path", "path sendto", "path sendmsg"], "ENOENT"),
             **dict.fromkeys(["own path", "own path sendto", "own abstract", "own abstract sendto"], 2),
             "raw": "EPERM", "packet": "EAFNOSUPPORT", "names": ["10.0.0.1", "127.0.0.1"],
-            "unknown name": "unknown host", "interfaces": [(1, "lo"), (2, "eth0")]})
+            "unknown name": "unknown host", "name server": "10.0.0.1", "interfaces": [(1, "lo"), (2, "eth0")]})
         checks.equal(select.select(listeners, [], [], 0)[0], [], "nothing reaches the listeners of the real host")
     checks.that("asks for a socket of family 17" in printed, "the verdict names a refused socket", printed)
 

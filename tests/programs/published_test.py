@@ -45,6 +45,8 @@ CASES = [
     Case("redis_always", PASSES, "1..30"),
     Case("nats", LOST, "1..100"),
     Case("nats", PASSES, "1..10", ('fuzz.faults=["kill"]',)),
+    Case("lockstepd", PASSES, "1..20"),
+    Case("lockstepd_services", PASSES, "1..20"),
 ]
 
 

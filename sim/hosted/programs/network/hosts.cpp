@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/text/to_text.hpp"
+
 namespace lockstep::sim::programs {
 
 std::string ip_text(Ip ip) {
@@ -21,6 +23,13 @@ void Hosts::add(NodeId host, const std::vector<std::uint16_t>& ports) {
     named_[port].insert(host);
     if (named_[port].size() > 1) share_ports_ = true;
   }
+}
+
+std::optional<Ip> Hosts::ip_named(const std::string& name) const {
+  for (const auto& [id, host] : hosts_) {
+    if (display_name(id) == name) return host.ip;
+  }
+  return name == "localhost" ? std::optional(loopback_ip) : std::nullopt;
 }
 
 std::optional<NodeId> Hosts::route(NodeId from, SocketAddress to) const {

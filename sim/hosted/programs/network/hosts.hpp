@@ -29,6 +29,7 @@ class Hosts {
 
   // The first node has 10.0.0.1, and the first client has 10.128.0.1.
   [[nodiscard]] Ip ip_of(NodeId host) const { return hosts_.at(host).ip; }
+  [[nodiscard]] std::optional<Ip> ip_named(const std::string& name) const;
   // The host that gets a packet which `from` sends, or nothing if there is no such host. A loopback
   // address leads to the only node that names the port, or that has bound it; else back to `from`.
   [[nodiscard]] std::optional<NodeId> route(NodeId from, SocketAddress to) const;

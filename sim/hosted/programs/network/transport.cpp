@@ -5,6 +5,7 @@
 #include <cerrno>
 
 #include "core/base/random.hpp"
+#include "sim/hosted/programs/network/name_server.hpp"
 #include "sim/hosted/programs/network/socket.hpp"
 
 namespace lockstep::sim::programs {
@@ -177,7 +178,13 @@ void Transport::deliver_datagram(NodeId from, const Packet& packet) {
     if (socket == nullptr || socket->peer != packet.from) return;
     socket->error = ECONNREFUSED;
   } else if (socket == nullptr) {
-    return post(from, refusal_of(packet, PacketKind::unreachable));
+    Packet reply = refusal_of(packet, PacketKind::unreachable);
+    const bool is_query = from == self_ && packet.to == name_server_address;
+    if (auto answer = is_query ? answer_name_query(hosts_, packet.bytes.view()) : std::nullopt) {
+      reply.kind = PacketKind::datagram;
+      reply.bytes = std::move(*answer);
+    }
+    return post(from, std::move(reply));
   } else if (socket->datagram_bytes < socket->options.receive_buffer) {
     socket->datagram_bytes += packet.bytes.size() + datagram_overhead;
     socket->datagrams.push_back({packet.from, packet.to, packet.bytes});

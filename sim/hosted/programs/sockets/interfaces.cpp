@@ -42,7 +42,8 @@ std::string netlink_attribute(unsigned short type, const std::string& data) {
 
 std::string netlink_message(const nlmsghdr& request, std::uint16_t type, const std::string& body) {
   const auto size = static_cast<std::uint32_t>(NLMSG_HDRLEN + body.size());
-  const std::uint16_t flags = type == NLMSG_ERROR ? 0 : NLM_F_MULTI;
+  const bool is_part = type != NLMSG_ERROR && (request.nlmsg_flags & NLM_F_DUMP) != 0;
+  const std::uint16_t flags = is_part ? NLM_F_MULTI : 0;
   return bytes_of(nlmsghdr{size, type, flags, request.nlmsg_seq, netlink_port}) + body;
 }
 
@@ -109,21 +110,28 @@ std::vector<std::string> answer_netlink(supervisor::Call& call, std::string_view
   std::vector<std::string> replies;
   for (nlmsghdr request{}; requests.size() > sizeof request;) {
     std::memcpy(&request, requests.data(), sizeof request);
-    const int family = requests[sizeof request], type = request.nlmsg_type;
+    const int type = request.nlmsg_type;
     if (request.nlmsg_len < sizeof request) break;
+    ifinfomsg link{};
+    requests.copy(reinterpret_cast<char*>(&link), sizeof link, sizeof request);
     requests.remove_prefix(std::min<std::size_t>(NLMSG_ALIGN(request.nlmsg_len), requests.size()));
-    const bool is_known = type == RTM_GETLINK || type == RTM_GETADDR || type == RTM_GETROUTE;
-    if (!is_known || (request.nlmsg_flags & NLM_F_DUMP) == 0) {
+    const bool is_dump = (request.nlmsg_flags & NLM_F_DUMP) != 0;
+    const bool is_known =
+        type == RTM_GETLINK || (is_dump && (type == RTM_GETADDR || type == RTM_GETROUTE));
+    if (!is_known)
       call.report("sends a netlink request of type " + std::to_string(type) + ", which is refused");
-      replies.push_back(
-          netlink_message(request, NLMSG_ERROR, bytes_of(nlmsgerr{-EOPNOTSUPP, request})));
-      continue;
-    }
     std::string items;
-    for (const NetworkInterface& one : interfaces_of(own))
-      items += netlink_dump(request, family, one);
-    if (!items.empty()) replies.push_back(std::move(items));
-    replies.push_back(netlink_message(request, NLMSG_DONE, bytes_of(0)));
+    for (const NetworkInterface& one : interfaces_of(own)) {
+      if (is_known && (is_dump || link.ifi_index == one.index))
+        items += netlink_dump(request, link.ifi_family, one);
+    }
+    if (!items.empty()) replies.push_back(items);
+    if (is_known && is_dump) {
+      replies.push_back(netlink_message(request, NLMSG_DONE, bytes_of(0)));
+    } else if (items.empty()) {
+      const nlmsgerr error{is_known ? -ENODEV : -EOPNOTSUPP, request};
+      replies.push_back(netlink_message(request, NLMSG_ERROR, bytes_of(error)));
+    }
   }
   return replies;
 }
