@@ -89,7 +89,7 @@ def unpack_conda(package: str, folder: Path, scratch: Path) -> None:
     environment = folder.with_name(f".{folder.name}")
     if environment.exists():
         shutil.rmtree(environment)
-    call(tool, "create", "--yes", "--quiet", "--prefix", environment, "--override-channels", "--channel", "conda-forge",
+    call(tool, "create", "--yes", "--prefix", environment, "--override-channels", "--channel", "conda-forge",
          package.removeprefix(CONDA_FORGE), cwd=scratch, CONDA_PKGS_DIRS=str(scratch), MAMBA_ROOT_PREFIX=str(scratch))
     folder.unlink(missing_ok=True)
     folder.symlink_to(environment.name)

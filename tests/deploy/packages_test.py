@@ -42,6 +42,7 @@ def check_packages(folder):
         debugger.terminate()
     check(printed.startswith(b"Open http://127.0.0.1:"), "the debugger finds its server", printed)
     check("failover" in lockstep("study").stdout, "the studies are there")
+    check("etcd_lease" in lockstep("program").stdout, "so are the examples of whole programs")
     check("lockstep-node" in lockstep("run", story, "--on", "processes").stderr, "lockstepd is another package")
     check("lockstep-dev" in lockstep("new", "my_ring").stderr, "so are the headers")
     check(lockstep("new", "my_ring", "--python").returncode == 0, "a protocol in Python needs neither")

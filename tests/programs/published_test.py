@@ -79,6 +79,17 @@ def check_control(checks, program, case, name):
     checks.equal(done.code, 0, f"{name}: passes, and its runs repeat", done.out + done.err)
 
 
+def check_retried_read(checks, program):
+    """The scenario needs n1 and then n3 as leaders, which depends on the seed."""
+    def run(seed, *flags):
+        return program.run("run", ROOT / "tests/programs/etcd_retried_read.json", "--fabric", "loop", "--no-write",
+                           "--seed", seed, *flags, limit=LIMIT_SECONDS)
+    seed = next((seed for seed in range(1, 61) if 'c1 get x found "old"' in run(seed).out), None)
+    if checks.that(seed, "etcd: a retried read makes another read stale"):
+        control = run(seed, "--set", "faults[3].delay.by=1 min")
+        checks.equal(control.code, 0, "etcd: no read is stale if the retry does not arrive", control)
+
+
 def main():
     program, checks = program_from_arguments(__doc__), Checks()
     os.environ.setdefault("LOCKSTEP_PACKAGES", str(pathlib.Path(program.path).with_name("servers")))
@@ -93,6 +104,8 @@ def main():
             print(f"skipped {name}: {fetched.stderr}")
         elif checks.equal(fetched.returncode, 0, f"{name}: its packages are fetched", fetched.stderr):
             (check_finding if case.rules else check_control)(checks, program, case, name)
+    if not sys.argv[2:] or "etcd" in sys.argv[2:]:
+        check_retried_read(checks, program)
     return checks.finish()
 
 

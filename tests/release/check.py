@@ -140,6 +140,7 @@ class Release(unittest.TestCase):
                 ("lockstep --version", 0, f"lockstep {self.wheel.name.split('-')[1]} "),
                 ("lockstep --help", 0, "lockstep fuzz PROTOCOL"),
                 ("lockstep demo", 0, "fabric: simgrid"),
+                ("lockstep program", 0, "etcd_lease"),
                 ("lockstep explore scenarios/two_phase_commit/every_order.json", 0, "verdict: complete"),
                 ("lockstep sweep scenarios/raft/paper_wan_elections.json --set sweep.repeat=2", 0, "runs.csv"),
                 ("lockstep bundle results/sweeps/* -o all.tar.zst; lockstep replay all.tar.zst", 0, "same"),
