@@ -1,6 +1,8 @@
 """The programs of network_test.py. Each line of their output is "NAME: OBSERVATION"."""
 
+import _thread
 import errno
+import os
 import socket
 import sys
 import time
@@ -55,6 +57,13 @@ def guard(tcp, udp, abstract, stream_path, datagram_path):
     show("name server", lambda: socket.inet_ntoa(resolver.recv(512)[-4:]))
     show("interfaces", socket.if_nameindex)
     listener = socket.create_server(("127.0.0.1", 0))
+    old, new = socket.socket(type=socket.SOCK_DGRAM), socket.socket(type=socket.SOCK_DGRAM)
+    new.bind(("127.0.0.1", 0))
+    new.sendto(b"not for the waiting thread", new.getsockname())
+    _thread.start_new_thread(show, ("replaced descriptor", lambda: old.recv(99)))
+    time.sleep(0.1)
+    os.dup2(new.fileno(), old.fileno())
+    time.sleep(0.1)
     for _ in range(300):  # more than the test allows the simulator descriptors
         with dial(listener.getsockname()), listener.accept()[0] as accepted:
             accepted.shutdown(socket.SHUT_RDWR)

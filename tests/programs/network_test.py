@@ -58,6 +58,7 @@ def guard(program, checks, folder):
                             "ECONNREFUSED"),
             **dict.fromkeys(["path", "path sendto", "path sendmsg"], "ENOENT"),
             **dict.fromkeys(["own path", "own path sendto", "own abstract", "own abstract sendto"], 2),
+            "replaced descriptor": "EBADF",
             "raw": "EPERM", "packet": "EAFNOSUPPORT", "names": ["10.0.0.1", "127.0.0.1"],
             "unknown name": "unknown host", "name server": "10.0.0.1", "interfaces": [(1, "lo"), (2, "eth0")]})
         checks.equal(select.select(listeners, [], [], 0)[0], [], "nothing reaches the listeners of the real host")

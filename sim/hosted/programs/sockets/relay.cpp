@@ -4,6 +4,7 @@
 
 #include <cerrno>
 #include <system_error>
+#include <tuple>
 
 #include "sim/hosted/programs/sockets/socket_relay.hpp"
 
@@ -32,7 +33,7 @@ void SocketRelay::deliver(NodeId from, const Packet& packet) {
 
 void SocketRelay::program_ended() {
   notice_closes();
-  moved_.clear();
+  blocked_.clear();
   take_wake();
 }
 
@@ -47,6 +48,15 @@ std::vector<long> SocketRelay::calls() const {
 }
 
 bool SocketRelay::handle(Call& call) {
+  if (!call.is_retry()) blocked_.erase(call.thread().id);
+  if (const auto blocked = blocked_.find(call.thread().id); blocked != blocked_.end()) {
+    // Another thread may have closed the descriptor, and its number may name another file now.
+    const Entry* const entry = find(call, call.int_argument(0));
+    if (entry == nullptr || entry->id != blocked->second.socket) {
+      call.answer(blocked->second.done > 0 ? static_cast<long>(blocked->second.done) : -EBADF);
+      return true;
+    }
+  }
   // Within one host, a close takes effect at once.
   if (transport_.has_local_connections() && !call.is_retry()) notice_closes();
   switch (call.number()) {
@@ -114,14 +124,15 @@ std::optional<SocketRelay::Offer> SocketRelay::offer(const supervisor::OpenFile&
   if (found == by_inode_.end() || !found->second->is_tcp()) return std::nullopt;
   Entry& entry = *found->second;
   entry.is_offered = true;
+  show_changes();
   const SocketStatus status = transport_.status(entry.id);
   Offer offer;
   if (status.state != State::connected || status.error != 0) return offer;
   const std::size_t buffer = transport_.options(entry.id).send_buffer;
   if (!status.write_shut) offer.room = buffer - std::min(buffer, status.unsent);
-  if (status.read_shut || status.unread > most) return offer;
-  offer.unread.emplace();
-  if (status.unread > 0) transport_.receive(entry.id, *offer.unread, most, true);
+  if (!status.read_shut && status.unread <= most) offer.unread.emplace();
+  if (offer.unread && status.unread > 0) transport_.receive(entry.id, *offer.unread, most, true);
+  std::ignore = transport_.take_changed();  // looking counts as a change, which would never end
   return offer;
 }
 
@@ -205,6 +216,7 @@ bool SocketRelay::wait(Call& call, Duration timeout, int flags, std::size_t done
     deadline = call.now() + timeout;
   }
   if (deadline && *deadline <= call.now()) return false;
+  blocked_[call.thread().id] = {find(call, call.int_argument(0))->id, done};
   done > 0 ? call.block_after(static_cast<long>(done), deadline) : call.block(deadline);
   return true;
 }

@@ -69,7 +69,7 @@ class SocketRelay final : public Relay {
   void notice_closes();
   [[nodiscard]] static int near_end(Call& call, int descriptor);
   // Blocks the call and returns true, unless the socket, the flags or the time-out forbid that.
-  static bool wait(Call& call, Duration timeout, int flags = 0, std::size_t done = 0);
+  bool wait(Call& call, Duration timeout, int flags = 0, std::size_t done = 0);
 
   // connections.cpp: addresses, and how sockets begin and end.
   bool create(Call& call);
@@ -112,7 +112,11 @@ class SocketRelay final : public Relay {
   LocalNames local_names_;
   std::map<SocketId, Entry> entries_;
   std::unordered_map<ino_t, Entry*> by_inode_;  // never iterated
-  std::map<pid_t, std::size_t> moved_;          // by each thread's blocked call, so far
+  struct Blocked {
+    SocketId socket;
+    std::size_t done;  // bytes that the call has moved so far
+  };
+  std::map<pid_t, Blocked> blocked_;  // by thread; valid only when its call is retried
 };
 
 }  // namespace lockstep::sim::programs

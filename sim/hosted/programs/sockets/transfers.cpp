@@ -108,8 +108,8 @@ bool SocketRelay::transfer(Call& call, Entry& entry, bool sends) {
   }
 
   // A blocking call on a stream goes on until it has moved everything.
-  const auto earlier = moved_.extract(call.thread().id);
-  std::size_t done = earlier && call.is_retry() ? earlier.mapped() : 0;
+  const auto earlier = blocked_.find(call.thread().id);
+  std::size_t done = earlier != blocked_.end() ? earlier->second.done : 0;
   const bool wants_all =
       entry.is_tcp() && (sends || (flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL);
   long result = 0;
@@ -122,10 +122,8 @@ bool SocketRelay::transfer(Call& call, Entry& entry, bool sends) {
     transport_.exchange_locally();
   } while (wants_all && result > 0 && done < message.size());
   if (result == -EAGAIN && (flags & MSG_ERRQUEUE) == 0 &&
-      wait(call, sends ? entry.send_timeout : entry.receive_timeout, flags, done)) {
-    if (done > 0) moved_[call.thread().id] = done;
+      wait(call, sends ? entry.send_timeout : entry.receive_timeout, flags, done))
     return true;
-  }
   if (done == 0 && result == -EPIPE && sends && entry.is_tcp() && (flags & MSG_NOSIGNAL) == 0)
     call.raise(SIGPIPE);
   call.answer(done > 0 ? static_cast<long>(done) : result);
