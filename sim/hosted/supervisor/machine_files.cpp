@@ -189,7 +189,7 @@ std::optional<std::string> Supervisor::machine_file(const std::string& path) {
   const unsigned user = is_root ? 1000 : geteuid(), group = is_root ? 1000 : getegid();
   if (path == "/etc/passwd" && !facts_->stays_root) {
     return printed(
-        "root:x:0:0::/root:/bin/sh\nlockstep:x:%u:%u::/nonexistent:/bin/sh\n"
+        "root:x:0:0::/:/bin/sh\nlockstep:x:%u:%u::/nonexistent:/bin/sh\n"
         "nobody:x:65534:65534::/nonexistent:/bin/false\n",
         user, group);
   }

@@ -18,6 +18,8 @@ struct VdsoImage {
     char version[10] = "LINUX_2.6";
     char clock_gettime[21] = "__vdso_clock_gettime";
     char getcpu[14] = "__vdso_getcpu";
+    char gettimeofday[20] = "__vdso_gettimeofday";
+    char time[12] = "__vdso_time";
   };
 
   static Elf64_Sym function(Elf64_Word name, Elf64_Addr offset, Elf64_Xword size) {
@@ -55,13 +57,16 @@ struct VdsoImage {
                            {DT_VERDEF, {offsetof(VdsoImage, version)}},
                            {DT_VERDEFNUM, {1}},
                            {DT_NULL, {0}}};
-  Elf64_Sym symbols[3] = {
+  Elf64_Sym symbols[5] = {
       {},
       function(offsetof(Names, clock_gettime), offsetof(VdsoImage, clock_gettime),
                sizeof clock_gettime),
-      function(offsetof(Names, getcpu), offsetof(VdsoImage, getcpu), sizeof getcpu)};
-  // One bucket and three symbols. The bucket starts at symbol 1, which symbol 2 follows.
-  Elf64_Word hash_table[6] = {1, 3, 1, 0, 2, 0};
+      function(offsetof(Names, getcpu), offsetof(VdsoImage, getcpu), sizeof getcpu),
+      function(offsetof(Names, gettimeofday), offsetof(VdsoImage, gettimeofday),
+               sizeof gettimeofday),
+      function(offsetof(Names, time), offsetof(VdsoImage, time), sizeof time)};
+  // One bucket and five symbols. The bucket starts at symbol 1, and each leads to the next.
+  Elf64_Word hash_table[8] = {1, 5, 1, 0, 2, 3, 4, 0};
   Elf64_Verdef version{.vd_version = VER_DEF_CURRENT,
                        .vd_flags = 0,
                        .vd_ndx = 2,
@@ -70,7 +75,7 @@ struct VdsoImage {
                        .vd_aux = sizeof(Elf64_Verdef),
                        .vd_next = 0};
   Elf64_Verdaux version_name{offsetof(Names, version), 0};
-  Elf64_Versym symbol_versions[3] = {0, 2, 2};
+  Elf64_Versym symbol_versions[5] = {0, 2, 2, 2, 2};
   Names names;
 
   alignas(2048) unsigned char clock_gettime[65] = {
@@ -101,11 +106,44 @@ struct VdsoImage {
       0x0f, 0x05,                    // syscall
       0xc3,                          // ret
   };
+  unsigned char gettimeofday[49] = {
+      0x48, 0x85, 0xf6,              // test rsi, rsi
+      0x75, 0x24,                    // jnz slow
+      0x48, 0x85, 0xff,              // test rdi, rdi
+      0x74, 0x1f,                    // jz slow
+      0x48, 0x89, 0xfe,              // mov rsi, rdi
+      0x31, 0xff,                    // xor edi, edi
+      0xe8, 0xa3, 0xff, 0xff, 0xff,  // call clock_gettime
+      0x48, 0x8b, 0x46, 0x08,        // mov rax, [rsi + tv_nsec]
+      0x31, 0xd2,                    // xor edx, edx
+      0xb9, 0xe8, 0x03, 0x00, 0x00,  // mov ecx, 1000
+      0x48, 0xf7, 0xf1,              // div rcx
+      0x48, 0x89, 0x46, 0x08,        // mov [rsi + tv_usec], rax
+      0x31, 0xc0,                    // xor eax, eax
+      0xc3,                          // ret
+      0xb8, 0x60, 0x00, 0x00, 0x00,  // slow: mov eax, SYS_gettimeofday
+      0x0f, 0x05,                    // syscall
+      0xc3,                          // ret
+  };
+  unsigned char time[34] = {
+      0x48, 0x83, 0xec, 0x18,        // sub rsp, 24
+      0x49, 0x89, 0xf8,              // mov r8, rdi
+      0x48, 0x89, 0xe6,              // mov rsi, rsp
+      0x31, 0xff,                    // xor edi, edi
+      0xe8, 0x75, 0xff, 0xff, 0xff,  // call clock_gettime
+      0x48, 0x8b, 0x04, 0x24,        // mov rax, [rsp]
+      0x48, 0x83, 0xc4, 0x18,        // add rsp, 24
+      0x4d, 0x85, 0xc0,              // test r8, r8
+      0x74, 0x03,                    // jz done
+      0x49, 0x89, 0x00,              // mov [r8], rax
+      0xc3,                          // done: ret
+  };
 };
 
 // The machine code relies on this layout. The clock has a page of its own, because processors are
 // slow to write to a page with code.
 static_assert(offsetof(VdsoImage, clock_gettime) == 2048 && sizeof(VdsoImage) == 4096);
+static_assert(offsetof(VdsoImage, gettimeofday) == 2121 && offsetof(VdsoImage, time) == 2170);
 static_assert(offsetof(Vdso::Clock, limit) == 8 && offsetof(Vdso::Clock, reading_time) == 16 &&
               offsetof(Vdso::Clock, origins) == 24 && sizeof(Vdso::Clock::origins) == 12 * 8);
 

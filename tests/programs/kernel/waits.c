@@ -9,6 +9,7 @@
 #include <sys/sem.h>
 #include <sys/sendfile.h>
 #include <sys/socket.h>
+#include <sys/time.h>
 #include <sys/timerfd.h>
 #include <sys/uio.h>
 
@@ -48,6 +49,16 @@ static void invalid_times(void) {
   SHOW(clock_gettime(99, &now));
   SHOW(clock_getres(99, &now));
   SHOW(timerfd_settime(timerfd_create(CLOCK_MONOTONIC, 0), 0, &(struct itimerspec){wrong}, NULL));
+}
+
+static void times_of_day(void) {
+  const long before = milliseconds(CLOCK_REALTIME);
+  struct timeval now;
+  time_t stored = 0;
+  SHOW(gettimeofday(&now, NULL));
+  const long seconds = time(&stored), exact = now.tv_sec * 1000 + now.tv_usec / 1000;
+  SHOW(before <= exact && exact <= milliseconds(CLOCK_REALTIME));
+  SHOW(seconds == stored && labs(seconds - now.tv_sec) < 40);
 }
 
 static void processor_time(void) {
@@ -191,9 +202,9 @@ static void system_v_semaphore(void) {
 }
 
 int main(void) {
-  void (*const probes[])(void) = {time_left,      invalid_times,     processor_time,
-                                  timer_files,    edge_triggered,    socket_timeouts,
-                                  long_transfers, futex_operations,  inherited_priority,
-                                  restarted_wait, system_v_semaphore};
+  void (*const probes[])(void) = {time_left,          invalid_times,  times_of_day,
+                                  processor_time,     timer_files,    edge_triggered,
+                                  socket_timeouts,    long_transfers, futex_operations,
+                                  inherited_priority, restarted_wait, system_v_semaphore};
   run_probes(probes, sizeof probes / sizeof probes[0]);
 }
