@@ -12,7 +12,7 @@ namespace lockstep::sim::programs {
 
 FileTree::FileTree(std::string folder, const DiskSettings& settings)
     : folder_(std::move(folder)),
-      root_(folder_ + "/root"),
+      root_(folder_ + "/files"),
       strict_names_(settings.strict_names),
       wall_clock_(settings.epoch) {
   const std::string attic = folder_ + "/attic";

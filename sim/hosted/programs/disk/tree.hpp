@@ -42,8 +42,8 @@ class FileTree {
   struct File {
     Id id = 0;
     mode_t mode = 0;
-    Entry name;              // the latest one
-    Duration modified;       // since 1970
+    Entry name = {};         // the latest one
+    Duration modified = {};  // since 1970
     bool in_memory = false;  // a power failure removes it, and the disk's faults spare it
     off_t reserved = 0;      // a full disk lets it grow to this size
     int references = 0;      // from durable and pending names; at 0, only descriptors keep it
@@ -93,7 +93,7 @@ class FileTree {
  private:
   struct NameChange {
     Order order = 0;
-    Instant at;
+    Instant at = {};
     const char* what = "";  // such as "its creation"
     Id file = 0;
     bool replaces = false;
