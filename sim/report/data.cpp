@@ -112,6 +112,7 @@ class Writer {
 
   void write_spans(Members& page) {
     std::vector<Span> spans = complete_spans(lines_, selected_);
+    programs_.join(spans, selected_);
     const auto first = std::find_if(lines_.begin(), lines_.end(), [](const TraceLine& line) {
       return std::holds_alternative<TracedStep>(line);
     });

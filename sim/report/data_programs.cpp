@@ -126,6 +126,19 @@ void ProgramTimeline::restrict(SelectionLimits& limits) const {
   limits.focus = focus_;
 }
 
+void ProgramTimeline::join(std::vector<Span>& spans, const std::vector<bool>& selected) const {
+  if (events_.empty()) return;
+  spans.clear();
+  bool continues = false;
+  for (std::size_t line = 0; line < selected.size(); ++line) {
+    const auto* step = std::get_if<TracedStep>(&(*input_.lines)[line]);
+    if (step == nullptr) continue;
+    if (selected[line] && !continues) spans.push_back({step->at, step->at});
+    if (selected[line]) spans.back().to = step->at;
+    continues = selected[line];
+  }
+}
+
 // Items: [kind, row, time, duration or -1, peer's row, text, ending, connected]. The duration of a
 // lost write is its age. Moments: [explanation, row, time, text, inferred].
 void ProgramTimeline::write(Members& page, StringTable& strings, const Rows& rows) const {

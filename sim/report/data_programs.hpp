@@ -20,6 +20,9 @@ class ProgramTimeline {
   // The steps of programs are packets, of which a page carries only those near the moments.
   void restrict(SelectionLimits& limits) const;
 
+  // The trace of programs omits idle steps, which must not look like gaps in the page.
+  void join(std::vector<Span>& spans, const std::vector<bool>& selected) const;
+
   // "programs"; nothing for other runs.
   void write(Members& page, StringTable& strings, const Rows& rows) const;
 

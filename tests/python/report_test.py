@@ -54,6 +54,21 @@ def agreement(cluster):
             FAILURE
 """
 NAMES_BOTH = 'assert False, cluster.conflict("n1 and n2 decided", other, one)'
+# It syncs only its first write, and logs what a page or a terminal could mistake for its own language.
+SERVER = r'''
+import os, socket
+os.write(2, b"\x1b[31mred\x1b[0m </script><b>bold</b> \xff \x1b]0;title\x07\n" + b"long " * 4000 + b"\n")
+log = os.open("log", os.O_RDWR | os.O_APPEND)
+listener = socket.create_server(("", 80))
+while True:
+    with listener.accept()[0] as client:
+        method, path, *_ = client.recv(999).split()
+        if method == b"PUT":
+            os.write(log, path[1:])
+            if path == b"/a":
+                os.fsync(log)
+        client.sendall(b"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 1\r\n\r\n" + os.pread(log, 99, 0)[-1:])
+'''
 
 
 class Reports(Project):
@@ -74,6 +89,19 @@ class Reports(Project):
         subprocess.run(["git", "apply", "-p3", patch], cwd=self.folder, check=True)
         self.write("s.json", patch.with_suffix(".json").read_text().replace("../../", ""))
         return self.explain("s.json", *flags, code=code)
+
+    def lose_a_write(self, *flags):
+        """Returns the data of the page."""
+        self.write("server.py", SERVER)
+        client = {"http": {"put": {"path": "/{value}"}, "get": {"path": "/"}}}
+        self.scenario(protocol="programs", nodes=1, disk={"latency": "2 ms"},
+                      config={"command": "python3 -S server.py", "ports": 80, "files": {"log": "-"}, "client": client},
+                      workload={"clients": 1, "script": [{"at": "100 ms", "client": "c1", "put": {"k": "a"}},
+                                                         {"at": "200 ms", "client": "c1", "put": {"k": "b"}}]},
+                      faults=[{"at": "300 ms", "crash": "n1", "for": "100 ms"}])
+        self.printed = self.lockstep("run", "s.json", "--fabric", "loop", *flags, code=1)
+        self.report = self.folder / re.search(r"^report: (.*)", self.printed, re.M)[1]
+        return json.loads(re.search(r'type="application/json">(.*?)</script>', self.report.read_text())[1])
 
     def choosers(self, check, values, *flags):
         self.protocol(CHOOSERS + check)
@@ -171,6 +199,28 @@ class Marks(Reports):
     def test_exception(self):
         self.assertEqual(self.choosers("", [3, 0]), [("n2", "The run fails at this step", False)])
 
+    def test_the_last_words_of_a_whole_program(self):
+        self.write("server.py", "import os, socket, time\nlistener = socket.create_server(('', 80))\ntime.sleep(0.5)\n"
+                                "os.write(2, b'see #1 for \\x1b[1mhelp')\nos.abort()")
+        self.scenario(protocol="programs", nodes=1, config={"command": "python3 -S server.py", "ports": 80},
+                      faults=[{"at": "100 ms", "pause": "n1", "for": "100 ms"}])
+        printed = self.lockstep("run", "s.json", "--fabric", "loop", "--no-write", code=1)
+        self.assertRegex(printed, r"A .* paused n1\n.* resumed n1\n.* n1 logs: see #1 for help\n.*signal 6")
+
+    def test_a_lost_write_of_a_whole_program(self):
+        page = self.lose_a_write("--trace-steps", "3")  # which limits only the packets
+        story = [page["strings"][text] for owner, _, _, text, _ in page["programs"]["moments"] if owner == 0]
+        self.assertRegex("\n".join(story), r'^#2 c1 put k "b" is acknowledged\n.*power.*\nn1 loses log: .*, unsynced '
+                                           r'for 9\d.* ms\n.*restart.*\n#\d+ c1 get k found "a"$')
+        for printed in (self.printed, self.lockstep("replay", str(self.report.parent))):
+            self.assertEqual(re.findall(r"^  [A-Z] +[\d.]+ s  (.*)", printed, re.M), story)
+        items = page["programs"]["items"]
+        syncs = [(page["strings"][text], took) for kind, _, _, took, _, text, *_ in items if kind == 7]
+        self.assertEqual(syncs, [("log", 2_000_000)])
+        log = (self.report.parent / "node-logs/n1.log").read_text().splitlines()
+        self.assertEqual(log[0][9:], r"red </script><b>bold</b> \xff \x1b]0;title\x07")
+        self.assertRegex(log[1], r"^0\.\d{6} (long ){400}… \(\d+ more bytes\)$")
+
 
 class Browser(Reports):
     def test_controls(self):
@@ -179,8 +229,10 @@ class Browser(Reports):
         self.example("paxos_replies_before_sync")
         paxos = self.report
         self.deciders(NAMES_BOTH)
+        nested = self.report
+        self.lose_a_write()
         script = 'source dashboard/find_browser.sh; find_browser || skip "$missing"; node report/violation_test.js "$@"'
-        code = subprocess.run(["bash", "-c", script, "bash", register, paxos, self.report],
+        code = subprocess.run(["bash", "-c", script, "bash", register, paxos, nested, self.report],
                               cwd=ROOT / "tests").returncode
         if code == 77:
             self.skipTest("no browser")

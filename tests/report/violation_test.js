@@ -1,4 +1,5 @@
-// violation_test.js REGISTER.html PAXOS.html NESTED.html: reads three reports by clicking. tests/python/report_test.py makes them.
+// violation_test.js REGISTER.html PAXOS.html NESTED.html PROGRAM.html: reads four reports by clicking.
+// tests/python/report_test.py makes them.
 'use strict';
 const assert = require('assert/strict');
 const fs = require('fs');
@@ -70,10 +71,33 @@ async function readNestedState(page) {
   assert.deepEqual(await page.evaluate("pairEntries(parseCollection('[a b c]'), parseCollection('[b c]'))"), [['0', 'a', ''], ['0', 'b', 'b'], ['1', 'c', 'c']]);
 }
 
+async function readProgram(page) {
+  assert.equal(await page.evaluate('momentsShown().length'), 5);
+  assert.deepEqual(await page.evaluate('programs.lanes.map((own) => own.map(({name}) => name))'), [['disk', 'log'], ['TCP']]);
+  const marked = await page.locator('#events tr:has(.letter)').allInnerTexts();
+  assert.match(marked.join('\n'), /A\s+c1\s+operation\s+#2 put k b: ok.*B\s+n1\s+fault.*C\s+n1\s+disk\s+loses log/s);
+
+  await page.click('#broken p:has(.letter:text-is("C")) .jump');
+  const position = await page.evaluate("({x: layout.x(explained.moments[2].at) - 20, y: layout.y(0) + programs.lanes[0][0].offset})");
+  await page.hover('#space-time', {position});
+  assert.match(await page.innerText('#tooltip'), /n1 at 0.300 s\nloses log/);
+
+  await page.fill('#event-search', 'BOLD');
+  assert.equal(await page.locator('#events code').first().innerText(), 'red </script><b>bold</b> \\xff \\x1b]0;title\\x07');
+  assert.equal(await page.locator('#events b').count(), 0);
+  await page.fill('#event-search', 'long');
+  assert.ok((await page.locator('#events td.wide:has(details)').first().innerText()).length < 210);
+
+  assert.equal(await page.evaluate('view.all(), drawAll(), shown.messages'), 0);
+  await page.click('#kinds button:text-is("all")');
+  assert.ok(await page.evaluate('drawAll(), shown.messages') > 10);
+  assert.doesNotMatch(await page.evaluate('figureText()'), /NaN|undefined|<b>/);
+}
+
 (async () => {
   const browser = await openBrowser();
   try {
-    for (const [i, read] of [readRegister, readPaxos, readNestedState].entries()) {
+    for (const [i, read] of [readRegister, readPaxos, readNestedState, readProgram].entries()) {
       const page = await openPage(browser, 'file://' + process.argv[2 + i]);
       await read(page);
       assert.deepEqual([...page.errors, ...page.complaints], []);

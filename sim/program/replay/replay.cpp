@@ -105,6 +105,12 @@ Standstill::Until read_until(const std::string& text) {
   return until;
 }
 
+void print_moments(const Recording& recording, const Outcome& outcome) {
+  if (outcome.violations.empty()) return;
+  const Violation& first = outcome.violations.front();
+  fmt::print("{}", diagnosis::moments_text(first, recording.lines(), outcome.history));
+}
+
 int replay(const ReplayFlags& flags) {
   const JournalFlags& journal = flags.journal;
   if (const auto directories = journals_named(flags.runs);
@@ -175,9 +181,7 @@ int replay(const ReplayFlags& flags) {
   }
   if (standstill) fmt::print("{}", standstill->text());
   if (standstill && !standstill->reached()) fmt::print("the run ends there\n");
-  if (!outcome.violations.empty())
-    fmt::print("{}", diagnosis::moments_text(outcome.violations.front(), recording.lines(),
-                                             outcome.history));
+  print_moments(recording, outcome);
   for (const std::string& reason : outcome.reasons) fmt::print("{}\n", reason);
   tell_other_figures(others);
   fmt::print("digest: {}  recorded: {}  {}  verdict: {}  steps: {}\n", digest, recorded.digest,

@@ -39,8 +39,9 @@ std::vector<const HistoryOperation*> operations_named_in(std::string_view messag
     std::uint64_t id = 0;
     const auto read = std::from_chars(message.data() + at + 1, message.data() + message.size(), id);
     const auto one = std::ranges::find(history, id, &HistoryOperation::id);
+    if (read.ec != std::errc() || one == history.end()) continue;
     // A quoted log line or value may contain a number like this too.
-    if (read.ec != std::errc() || one == history.end() ||
+    if (!message.substr(0, at).ends_with("read ") &&
         !message.substr(at).starts_with(fmt::format("#{} {} ", id, display_name(one->client))))
       continue;
     if (std::ranges::count(found, &*one) == 0) found.push_back(&*one);
@@ -90,11 +91,12 @@ const HistoryOperation* contradicted_by(const HistoryOperation& rejected, const 
 }
 
 Moment moment_of(const HistoryOperation& one, bool inferred) {
+  const std::string words = named(one) + (one.is("add") ? " " + to_text(one.value) : "");
   if (one.outcome == HistoryOperation::Outcome::unknown)
-    return {one.invoked, one.client, named(one) + " begins, and gets no answer", inferred};
-  const char* result = "";
-  if (!one.is("get")) result = succeeded(one) ? " is acknowledged" : " fails";
-  return {one.returned, one.client, named(one) + result, inferred};
+    return {one.invoked, one.client, words + " begins, and gets no answer", inferred};
+  if (!succeeded(one)) return {one.returned, one.client, words + " fails", inferred};
+  const bool has_result = one.is("get") || one.is("cas");
+  return {one.returned, one.client, has_result ? words : words + " is acknowledged", inferred};
 }
 
 // Keeps the first and the last ones.
@@ -105,30 +107,23 @@ void add_some(std::vector<Moment>& moments, const std::vector<Moment>& more) {
   }
 }
 
+// Includes the two latest earlier ones, which may be in force or may have caused a failover.
 std::vector<Moment> faults_between(Instant from, Instant to, const std::vector<TraceLine>& lines) {
   std::vector<Moment> found;
-  std::optional<Moment> earlier;
   for (const TraceLine& line : lines) {
     const auto* fault = std::get_if<TracedFault>(&line);
     if (fault == nullptr || fault->at > to || fault->kind == "skipped") continue;
-    Moment moment{fault->at, fault->nodes.empty() ? nobody : fault->nodes.front(), fault->text};
-    if (fault->at >= from) {
-      found.push_back(std::move(moment));
-    } else if (fault->kind == "heal" || fault->kind == "restart" || fault->kind == "resume") {
-      earlier.reset();
-    } else {
-      earlier = std::move(moment);  // it may still be in force
-    }
+    if (fault->at < from && found.size() == 2) found.erase(found.begin());
+    found.push_back({fault->at, fault->nodes.empty() ? nobody : fault->nodes.front(), fault->text});
   }
-  if (earlier) found.insert(found.begin(), std::move(*earlier));
   return found;
 }
 
-std::string loss_text(const ProgramEvent& lost, const std::optional<Instant>& sync_began) {
+std::string loss_text(const ProgramEvent& lost, bool during_sync) {
   std::string words = fmt::format("{} loses {}", display_name(lost.node), lost.text);
-  if (lost.since != Instant()) words += ", unsynced for " + rounded(lost.at - lost.since);
-  if (sync_began) words += "; a sync had been running for " + rounded(lost.at - *sync_began);
-  return words;
+  if (lost.since != Instant() && lost.since < lost.at)
+    words += ", unsynced for " + rounded(lost.at - lost.since);
+  return during_sync ? words + "; a sync had begun but not ended" : words;
 }
 
 std::vector<Moment> mishaps_between(Instant from, Instant to,
@@ -144,11 +139,10 @@ std::vector<Moment> mishaps_between(Instant from, Instant to,
       std::erase_if(syncs, [&](const auto& sync) { return sync.first.first == event.node; });
     if (event.at < from) continue;
     if (event.kind == EventKind::lost) {
-      std::optional<Instant> began;
-      for (const auto& [key, sync] : syncs) {
-        if (key.first == event.node && event.text.starts_with(sync->text + ":")) began = sync->at;
-      }
-      found.push_back({event.at, event.node, loss_text(event, began)});
+      const bool during_sync = std::ranges::any_of(syncs, [&](const auto& sync) {
+        return sync.first.first == event.node && event.text.starts_with(sync.second->text + ":");
+      });
+      found.push_back({event.at, event.node, loss_text(event, during_sync)});
     } else if (event.kind == EventKind::exited ||
                (event.kind == EventKind::disk_error &&
                 !std::exchange(told_disk_error[event.node], true))) {
@@ -200,6 +194,8 @@ std::vector<Moment> moments_before(const Violation& violation, const std::vector
   if (blamed.empty()) add_last_words(moments, violation, events);
   add_some(moments, mishaps_between(from, to, events));
   moments.insert(moments.end(), operations.begin(), operations.end());
+  if (blamed.empty())
+    moments.push_back({violation.at, violation.node, "violated: " + violation.rule, false});
   std::ranges::stable_sort(moments, {}, &Moment::at);
   for (Moment& moment : moments) {
     const std::string whole = text::one_line(moment.text);
@@ -219,7 +215,6 @@ std::string moments_text(const Violation& violation, const std::vector<TraceLine
     told += fmt::format("  {} {:>10.6f} s  {}\n", letter++, moment.at.since_start().seconds(),
                         moment.text);
   }
-  if (told.empty()) told = "  no fault, lost write or exit\n";
   return fmt::format("events before the violation of {}:\n{}", text::one_line(violation.rule),
                      told);
 }

@@ -13,7 +13,7 @@ function lanesOf(row, own) {
   const peers = [...new Set(connections.map(({peer}) => peer))].sort((a, b) => b - a);
   const above = isClientRow(row) || peers.length > mostPeerLanes ? [['TCP', connections]]
     : peers.map((peer) => [`to ${rowName(peer)}`, connections.filter((item) => item.peer === peer)]);
-  const below = [['syncs', of('sync', 'lost', 'disk error')], ['log', of('log', 'started', 'exited')]];
+  const below = [['disk', of('sync', 'lost', 'disk error')], ['log', of('log', 'started', 'exited')]];
   const placed = (lanes, side) => lanes.filter(([, items]) => items.length).map(([name, items], i) => ({name, items, offset: side * (3 + (i + 1) * laneHeight)}));
   return [...placed(above, -1), ...placed(below, 1)];
 }
@@ -37,7 +37,7 @@ function loadPrograms() {
   });
 }
 
-const programRowHeight = (row) => 2 * Math.max(8, ...programs.lanes[row].map(({offset}) => Math.abs(offset))) + laneHeight + (isClientRow(row) ? 0 : 6);
+const programRowHeight = (row) => 2 * Math.max(8, ...programs.lanes[row].map(({offset}) => Math.abs(offset))) + laneHeight + (isClientRow(row) ? 2 : 14);
 // The steps of programs are packets and timers, which are hidden together with the packets.
 const showsPackets = () => !programs || kinds.some((kind) => kind.shown);
 const isMishap = (item) => ['lost', 'exited', 'disk error'].includes(item.kind) || item.ending !== '';
@@ -58,6 +58,13 @@ function itemColour(item) {
   return isMishap(item) ? theme.bad : {sync: theme.commit, started: theme.good}[item.kind] ?? theme.muted;
 }
 
+// The start of a log line is usually its time, which the position already shows.
+function laneLabel(item) {
+  if (item.kind === 'connection') return rowName(item.peer);
+  if (item.kind === 'sync') return 'sync ' + item.text.split('/').at(-1);
+  return itemWords(item).slice(0, 300).replace(/^.{0,40}?\d\d:\d\d:\d\d\S* /, '');
+}
+
 function drawLane(context, {items, name}, y) {
   const some = items.filter(({from, to}) => to >= view.from && from <= view.to);
   context.textAlign = 'left';
@@ -71,9 +78,8 @@ function drawLane(context, {items, name}, y) {
     if (item.kind === 'connection' && name !== 'TCP') return;
     const start = item.kind === 'log' || item.kind === 'connection' ? left : right;
     const room = (some[i + 1] ? layout.x(some[i + 1].from) : layout.width) - start - 12;
-    if (room < 20 || (isMishap(item) && item.kind !== 'connection' && item.kind !== 'sync')) return;
-    const words = item.kind === 'connection' ? rowName(item.peer) : item.kind === 'sync' ? item.text : itemWords(item);
-    if (!item.ending) haloed(context, clipped(context, words.slice(0, 300), room), start + 5, y, theme.muted);
+    if (room < (item.kind === 'connection' ? 20 : 90) || (isMishap(item) && item.kind !== 'connection' && item.kind !== 'sync')) return;
+    if (!item.ending) haloed(context, clipped(context, laneLabel(item), room), start + 5, y, theme.muted);
   });
   const taken = [];
   for (const item of some.filter(isMishap)) {
@@ -95,7 +101,11 @@ function drawLaneNames(context) {
   context.font = '10px system-ui, sans-serif';
   context.textAlign = 'right';
   context.fillStyle = theme.muted;
-  for (const row of visibleRows()) for (const {name, offset} of programs.lanes[row]) context.fillText(name, layout.gutter - 6, layout.y(row) + offset);
+  for (const row of visibleRows()) {
+    for (const {name, offset} of programs.lanes[row]) context.fillText(name, layout.gutter - 6, layout.y(row) + offset);
+    const top = layout.y(row) - layout.rowHeight(row) / 2;
+    if (top >= layout.top && row <= run.nodes) context.fillRect(0, Math.round(top), layout.width, 0.5);
+  }
 }
 
 const momentsShown = () => (explained?.moments ?? []).filter(({row, at}) => (row < 0 || rowShown[row]) && at >= view.from && at <= view.to);
@@ -123,8 +133,8 @@ function itemUnder(x, y) {
 }
 
 // Shows the period from the first moment of a violation to the last.
-function frameMoments({moments, at}) {
-  const [from, to] = moments.length ? [moments[0].at, moments.at(-1).at] : [0, at];
+function frameMoments({moments}) {
+  const [from, to] = [moments[0].at, moments.at(-1).at];
   const margin = Math.max((to - from) * 0.15, 5e6);
   view.frame({at: from - margin}, {at: to + margin});
   showEventsAt(from);

@@ -45,7 +45,7 @@ function showChosen() {
   const row = steps.who[s];
   const parts = [
     element('h3', {}, `${stepOwner(s, row)} at ${exactly(steps.at[s])}`),
-    element('p', {className: 'note'}, `step ${count(steps.number[s])} of ${count(run.stepsTotal)}`),
+    element('p', {className: 'note'}, `step ${count(steps.number[s])}${programs ? '' : ` of ${count(run.stepsTotal)}`}`),
     element('p', {}, element('code', {}, text(steps.text[s]))),
   ];
   const role = text(steps.role[s]);

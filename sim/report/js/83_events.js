@@ -58,5 +58,5 @@ function buildEvents() {
   byId('events-note').textContent = 'Click in the timeline to list the events of that time.' +
     (isPartial ? ` This page holds the ${count(programs.items.length)} of ${count(run.programs.total)} events that are closest to the violation or the faults; trace.ndjson and node-logs have all of them.` : '');
   byId('events').hidden = false;
-  showEventsAt(current);
+  showEventsAt(faults[0]?.at ?? current);
 }

@@ -33,7 +33,7 @@ function buildCards(summary) {
     ['protocol', summary.protocol],
     ['nodes, clients', `${count(run.nodes)}, ${count(run.clients)}`],
     ['simulated', inWords(run.duration)],
-    ['steps', count(run.stepsTotal)],
+    ['steps', programs ? '' : count(run.stepsTotal)],
     [reigns.some((r) => r.role === 'coordinator') ? 'coordinators' : 'leaders', reigns.length ? `${count(reigns.length)}, last ${rowName(reigns.at(-1).row)}` : ''],
     ['faults', count(faults.length)],
   ];

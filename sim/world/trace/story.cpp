@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 #include "core/text/to_text.hpp"
 #include "sim/scenario/fault_spec.hpp"
@@ -62,8 +63,10 @@ class Teller {
           fault != nullptr && fault->kind != "skipped" && fault->kind != "round")
         faults_.push_back(fault);
     }
+    const std::vector<ProgramEvent> events = read_program_events(lines);
+    is_of_programs_ = !events.empty();
     for (const TraceLine& line : lines) std::visit([&](const auto& item) { tell(item); }, line);
-    for (const ProgramEvent& event : read_program_events(lines)) tell(event);
+    for (const ProgramEvent& event : events) tell(event);
     for (std::size_t i = 0; i < reigns_.size(); ++i) tell_reign(i);
     std::stable_sort(happenings_.begin(), happenings_.end(),
                      [](const Happening& a, const Happening& b) { return a.at < b.at; });
@@ -102,6 +105,13 @@ class Teller {
     happenings_.push_back({fault.at, weight, std::move(text)});
   }
   void tell(const TracedViolation& violation) {
+    // The steps of programs explain nothing, and further violations usually repeat the first one.
+    if (is_of_programs_) {
+      const std::string text = std::exchange(has_violation_, true) ? "" : ": " + violation.text;
+      happenings_.push_back(
+          {violation.at, Weight::always, "invariant violated: " + violation.rule + text});
+      return;
+    }
     // A check of the whole cluster has nothing to do with the latest step.
     const bool at_step = violation.step != 0 && violation.node != nobody;
     const std::string where = at_step ? fmt::format(", step {}", violation.step) : "";
@@ -150,6 +160,8 @@ class Teller {
   std::vector<Reign> reigns_;
   std::vector<const TracedFault*> faults_;
   std::vector<Happening> happenings_;
+  bool is_of_programs_ = false;
+  bool has_violation_ = false;
 };
 
 // Details go first, then news from the middle; what must be told stays.
