@@ -1,5 +1,6 @@
 // The clients of a run: each one queues its operations, chooses their nodes and limits their time.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <deque>
