@@ -209,6 +209,7 @@ simulator_test(programs.lockstepd default programs/lockstepd_test.py BUILDS lock
 simulator_test(programs.fetch default programs/fetch_test.py)
 simulator_test(programs.kernel default programs/kernel_test.py)
 simulator_test(programs.machine default programs/machine_test.py)
+simulator_test(programs.go_streams full programs/kernel_test.py WITH go_streams PACKAGES go)
 simulator_test(programs.published full programs/published_test.py TIMEOUT 3600)
 simulator_test(maelstrom.workloads default maelstrom/workloads_test.py)
 add_executable(flood_node EXCLUDE_FROM_ALL maelstrom/flood_node.cpp)

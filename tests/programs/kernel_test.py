@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
-"""Each C program in kernel/ prints the same lines on the real kernel and in the simulator.
+"""Each program in kernel/ prints the same lines on the real kernel and in the simulator.
 
 kernel_test.py PROGRAM [NAME…]
+
+Without names, it tests the programs in C.
 """
 
 import difflib
@@ -20,6 +22,14 @@ from support import Checks, Program  # noqa: E402
 # These need no simulated network or disk, so they hold for Maelstrom's programs too.
 WITHOUT_DEVICES = ("processes", "waits")
 ECHO_NODE = f"{sys.executable} -S {HERE.parent / 'maelstrom' / 'node.py'} echo"
+
+
+def build(name, binary):
+    source = HERE / "kernel" / name
+    if source.with_suffix(".go").exists():
+        subprocess.run(["go", "build", "-o", binary, source.with_suffix(".go")], cwd=binary.parent, check=True)
+    else:
+        subprocess.run(["cc", "-w", "-pthread", source.with_suffix(".c"), "-o", binary], check=True)
 
 
 def real_lines(binary, folder):
@@ -53,7 +63,7 @@ def main():
             binary, real, server, node = (pathlib.Path(scratch, part) for part in (name, "real", "server", "node"))
             for folder in (real, server, node):
                 folder.mkdir()
-            subprocess.run(["cc", "-w", "-pthread", HERE / "kernel" / f"{name}.c", "-o", binary], check=True)
+            build(name, binary)
             expected = real_lines(binary, real)
             checks.that(len(expected) > 5, f"{name} prints its results", expected)
             found = {"a server": server_lines(program, binary, server)}
