@@ -38,7 +38,9 @@ class Cases:
 
     def facts(self):
         answer, lines = self.run(command=python("""
-            import _socket, pwd
+            import _socket, ctypes, pwd
+            set_dumpable = 4
+            assert ctypes.CDLL(None).prctl(set_dumpable, 0) == 0
             print(os.uname().nodename, os.uname().release, _socket.gethostbyname("n1"))
             print(os.cpu_count(), os.sysconf("SC_PHYS_PAGES") * 4096 >> 30, open("/proc/meminfo").readline().split()[1])
             print(open("/proc/%d/stat" % os.getpid()).read().split()[23], open("/proc/self/cgroup").read().strip())
@@ -78,7 +80,8 @@ class Cases:
 
     def processes(self):
         answer, lines = self.run(commands=[
-            ["sh", "-c", "(setsid sh -c 'sleep 2; echo daemon' &); echo wrapper"], ["sh", "-c", "sleep 1; echo second"]])
+            ["sh", "-c", "(setsid sh -c 'sleep 2; echo daemon' &); echo wrapper"],
+            ["sh", "-c", "sleep 1; echo second"]])
         self.checks.equal(lines, ["wrapper", "second", "daemon"], "daemons and further commands run", answer)
         answer, _ = self.run(commands=[["sleep", "100"], ["false"]])
         self.checks.that("exited with code 1 (false)" in answer.out + answer.err, "the failed command is named", answer)
@@ -93,6 +96,15 @@ class Cases:
         self.checks.equal(lines, ["-1"], "an unsupported call fails", answer)
         for text in ("calls io_setup", "opens a folder of /proc"):
             self.checks.that(text in answer.out, f"the verdict says '{text}'", answer.out)
+        answer, lines = self.run(command=python("""
+            import _thread
+            done = []
+            _thread.start_new_thread(lambda: done.append(time.sleep(0.001)), ())
+            while not done:
+                pass
+            print("done")
+        """))
+        self.checks.that(lines == ["done"] and "preempted in real time" in answer.out, "spinning is reported", answer)
 
 
 def main():

@@ -22,6 +22,8 @@ struct Carried {
 
   static constexpr std::string_view name = traffic_names[static_cast<std::size_t>(traffic)];
   static constexpr void fields(auto& self, auto&& visit) { visit("packet", self.packet); }
+  // The recorder describes packets in the trace, so the usual text would be wasted work.
+  friend void say(auto& line, const Carried&) { line.sentence(name); }
   friend bool operator==(const Carried&, const Carried&) = default;
 };
 

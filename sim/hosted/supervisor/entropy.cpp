@@ -81,18 +81,23 @@ void Supervisor::rewrite_auxiliary_vector(Thread& thread) {
 // After an exec. Programs ask cpuid before they use rdrand, and some processors can trap cpuid.
 // Go's runtime does not use rdrand.
 void Supervisor::hide_random_instructions(Thread& thread) {
+  ThreadGroup& group = *thread.group;
   thread.traps_cpuid =
-      !thread.group->is_go && inject_call(thread, SYS_arch_prctl, {ARCH_SET_CPUID, 0}) == 0;
-  if (!thread.traps_cpuid && !thread.group->is_go)
-    report("may get random numbers from the processor (rdrand), which this host cannot hide");
+      !group.is_go && inject_call(thread, SYS_arch_prctl, {ARCH_SET_CPUID, 0}) == 0;
+  group.sees_rdrand = !group.is_go && !thread.traps_cpuid;
 }
 
 // In a virtual machine the trap nearly doubles the cost of every stop, and programs ask cpuid when
 // they start. Returns true if it has ended the trap, after which the thread repeats its call.
 bool Supervisor::end_cpuid_trap(Thread& thread) {
   ThreadGroup& group = *thread.group;
+  if (group.sees_rdrand && ++group.early_calls % (calls_of_a_start / 4) == 0) {
+    group.sees_rdrand = group.early_calls < calls_of_a_start;
+    if (maps_random_device(thread))
+      report("uses std::random_device, whose rdrand this host's processor cannot hide");
+  }
   if (!thread.traps_cpuid || group.has_random_device == true) return false;
-  if (++group.trapped_calls < calls_of_a_start) return false;
+  if (++group.early_calls < calls_of_a_start) return false;
   if (!group.has_random_device) group.has_random_device = maps_random_device(thread);
   if (*group.has_random_device) return false;
   Registers call = thread.call;

@@ -168,7 +168,7 @@ void Supervisor::on_exec(Thread& thread) {
   forget_files(group);
   group.go_call_site.reset();
   group.vdso = 0;
-  group.go_monitor = group.trapped_calls = 0;
+  group.go_monitor = group.early_calls = 0;
   group.has_random_device.reset();
   group.is_go = is_server_ && is_go_program(thread);
   attempt(thread);  // completes the exec

@@ -184,6 +184,8 @@ void Supervisor::install_filter() const {
     for (const auto& [number, handler] : server_handlers()) filter.add(number, trace);
     filter.add(SYS_ioctl, trace, {{1, FIONBIO}});
     filter.add_from(first_call_after_linux_6_1, SECCOMP_RET_ERRNO | ENOSYS);
+    // Without privileges, the supervisor could no longer read the program's memory.
+    filter.add(SYS_prctl, SECCOMP_RET_ERRNO, {{0, PR_SET_DUMPABLE}});
     // The kernel's copy of that vector leads to the real clocks.
     filter.add(SYS_prctl, SECCOMP_RET_ERRNO | EINVAL, {{0, read_auxiliary_vector}});
   }

@@ -57,7 +57,8 @@ struct ThreadGroup {
   bool is_go = false;
   pid_t go_monitor = 0;
   std::optional<Address> go_call_site;    // the diverted system call; 0 if there is no such place
-  int trapped_calls = 0;                  // those of threads that trap cpuid
+  bool sees_rdrand = false;               // cpuid cannot be trapped
+  int early_calls = 0;                    // counted until its start is over
   std::optional<bool> has_random_device;  // of C++, which asks cpuid whenever it is constructed
   Descriptor handle;                      // a pidfd
   std::map<int, std::unique_ptr<OpenFile>> files;  // the descriptors that were looked up

@@ -98,10 +98,9 @@ std::string Tracee::read_text(Address from) const {
     const std::size_t before = text.size(), size = piece - (from + before) % piece;
     text.resize(before + size);
     read_bytes(from + before, &text[before], size);
-    if (const std::size_t end = text.find('\0', before); end != std::string::npos)
-      return text.erase(end);
+    if (text.find('\0', before) != std::string::npos) break;
   }
-  return text;
+  return text.c_str();
 }
 
 void Tracee::read_bytes(Address from, void* to, std::size_t size) const {

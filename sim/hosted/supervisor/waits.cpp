@@ -239,6 +239,8 @@ void Supervisor::finish_or_wait(Thread& thread, long result, std::optional<Insta
   if (result == -EAGAIN || Call::would_block(result)) polled_ = true;
   if (result == -EAGAIN) thread.polling += cost_of_poll;
   if (!Call::would_block(result)) return thread.answer(result);
+  if (thread.call.call() == SYS_open || thread.call.call() == SYS_openat)
+    report("waits to open a named pipe, which ends only if the other end does not wait too");
   thread.interrupted = result == restart_block ? restart_no_handler : result;
   suspend(thread, Wait::kernel, deadline ? deadline : socket_deadline(thread));
 }
