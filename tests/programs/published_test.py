@@ -50,6 +50,7 @@ CASES = [
     Case("zookeeper", PASSES, "1..3", ('workload.mix={"put":1}',)),
     Case("nats", LOST, "1..100"),
     Case("nats", PASSES, "1..10", ('fuzz.faults=["kill"]',)),
+    Case("hashicorp_raft", PASSES, "1..10"),
     Case("lockstepd", PASSES, "1..20"),
     Case("lockstepd_services", PASSES, "1..20"),
 ]
@@ -60,6 +61,15 @@ def command(program, case, *words, cwd=None):
                            *(f"--set={setting}" for setting in case.settings), *words],
                           env=os.environ | {"LOCKSTEP_PROGRAM": program.path}, capture_output=True, text=True,
                           timeout=LIMIT_SECONDS, cwd=cwd)
+
+
+def build_hashicorp_raft():
+    """Builds the example's server as its source says, and puts it on the PATH."""
+    packages = pathlib.Path(os.environ["LOCKSTEP_PACKAGES"]).resolve()
+    libraries = f"{packages}/golang-github-hashicorp-raft-boltdb-dev/usr/share/gocode:/usr/share/gocode"
+    subprocess.run(["go", "build", "-o", packages / "built/hashicorp_raft", SCENARIOS / "programs/hashicorp_raft.go"],
+                   env=os.environ | {"GO111MODULE": "off", "CGO_ENABLED": "0", "GOPATH": libraries}, check=True)
+    os.environ["PATH"] += f":{packages}/built"
 
 
 def check_finding(checks, program, case, name):
@@ -108,6 +118,8 @@ def main():
         if "conda-forge/" in fetched.stderr and not any(map(shutil.which, ("micromamba", "mamba", "conda"))):
             print(f"skipped {name}: {fetched.stderr}")
         elif checks.equal(fetched.returncode, 0, f"{name}: its packages are fetched", fetched.stderr):
+            if case.example == "hashicorp_raft":
+                build_hashicorp_raft()
             (check_finding if case.rules else check_control)(checks, program, case, name)
     if not sys.argv[2:] or "etcd" in sys.argv[2:]:
         check_retried_read(checks, program)
