@@ -89,6 +89,8 @@ def missing_evidence(cases):
                "recovery: no operation succeeded")
     cases.ends("too little succeeds", cases.run("rarely", {**http, "min_success": "30%"}), "undecided", "too few")
     cases.ends("only the leader reads", cases.run("leads", {**http, "final_reads": "any"}, nodes=2), "pass")
+    cases.ends("a wrong path is not the server's fault",
+               cases.run("none", {"http": {**HTTP, "get": {**GET, "value": "$.typo"}}}), "undecided", "lacks $.typo")
     cases.ends("a verb needs a template", cases.run("none", http, mix={"add": 1}), 65, "no such template")
 
 

@@ -215,8 +215,21 @@ class HistoryJudge {
          node_of(read), read.returned});
   }
 
+  // Then the client is the more likely culprit, unless a fault came before the first read.
+  [[nodiscard]] bool reads_never_worked() const {
+    const auto reads = by_verb_.find("get");
+    const bool were_tried = reads != by_verb_.end() && reads->second.sent >= 5;
+    return (were_tried || scenario_.faults.empty()) &&
+           std::ranges::none_of(operations_,
+                                [](const auto& one) { return one.is("get") && one.found; });
+  }
+
   void report_final_failure(const FinalPhase::Failure& failure) {
     const HistoryOperation& last = operations_[failure.last];
+    if (failure.is_read && reads_never_worked()) {
+      return doubt({"recovery"}, "no 'get' ever returned a value",
+                   "check how the client reads the reply");
+    }
     const bool others_answer = failure.is_read && context_.settings.reads_each_node &&
                                !final_.reads().empty() && context_.servers.size() > 1;
     violations_.push_back(
