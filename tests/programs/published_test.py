@@ -46,7 +46,7 @@ CASES = [
     Case("redis_sentinel", ("lost write",), "1..100"),
     Case("redis_sentinel", PASSES, "1..10",
          ("config.client.command=python3 -S redis_client.py --sentinel main --wait 2",)),
-    Case("zookeeper", ("linearizability",), "1..20"),
+    Case("zookeeper", ("linearizability",), "1..20", most_faults=8),  # shrinking may reach its time limit
     Case("zookeeper", PASSES, "1..3", ('workload.mix={"put":1}',)),
     Case("nats", LOST, "1..100"),
     Case("nats", PASSES, "1..10", ('fuzz.faults=["kill"]',)),
