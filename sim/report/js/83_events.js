@@ -17,7 +17,7 @@ function programEvents() {
   const ofItem = (item) => ({
     kind: ['sync', 'lost', 'disk error'].includes(item.kind) ? 'disk' : item.kind === 'connection' ? item.kind : 'log',
     at: item.at, row: item.row, words: itemWords(item), isMishap: isMishap(item),
-    begins: `${rowName(item.row)} ${{log: 'logs: ', lost: 'loses '}[item.kind] ?? ''}${item.text}`,
+    begins: `${rowName(item.row)} ${({log: 'logs: ', lost: 'loses '})[item.kind] ?? ''}${item.text}`,
   });
   return [
     ...faults.map(({at, nodes, text: words}) => ({kind: 'fault', at, row: nodes.length === 1 ? nodes[0] : -1, words, begins: words})),

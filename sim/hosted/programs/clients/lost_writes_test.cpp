@@ -16,13 +16,14 @@ using LostIds = std::pair<std::set<std::uint64_t>, bool>;  // the lost writes; i
 
 HistoryOperation write_between(const char* verb, std::string value, std::uint64_t from,
                                std::uint64_t to, WriteEnding ending = WriteEnding::ok) {
-  return {.id = from,
-          .verb = verb,
-          .value = std::move(value),
-          .outcome = ending,
-          .swapped = true,
-          .invoked_order = from,
-          .returned_order = to};
+  HistoryOperation write;
+  write.id = write.invoked_order = from;
+  write.returned_order = to;
+  write.verb = verb;
+  write.value = std::move(value);
+  write.outcome = ending;
+  write.swapped = true;
+  return write;
 }
 
 LostIds lost_in(std::vector<HistoryOperation> writes, std::optional<std::string> found,
