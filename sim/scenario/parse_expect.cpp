@@ -3,6 +3,7 @@
 #include "sim/scenario/claims/parse.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/program_files.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/rounds.hpp"
 
@@ -63,7 +64,8 @@ Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& 
           "remove one of the two");
     if (expect.violates == "linearizability" && !has_history)
       violates->fail("there are no clients, so there is no history to check; set workload.clients");
-    if (expect.violates == "recovery" && !expect.recovers_within)
+    // The final reads of whole programs check recovery without a bound.
+    if (expect.violates == "recovery" && !expect.recovers_within && !runs_programs(context.format))
       violates->fail("recovery is checked only with 'recovers_within'; add it");
     const bool checks_progress = scenario.byzantine && scenario.byzantine->calm.progress_within;
     if (expect.violates == "progress" && context.format.byzantine && !checks_progress &&

@@ -83,6 +83,10 @@ def wrong_histories(cases):
 def missing_evidence(cases):
     http = {"http": HTTP}
     cases.ends("final reads fail", cases.run("dies", http), "violated", "recovery: the final get", "no leader")
+    cases.ends("a shrunk file may expect that", cases.run("dies", http, expect={"violates": "recovery"}), "pass")
+    cases.ends("a template without 'absent' raises no alarm",
+               cases.run("none", {"http": {**HTTP, "get": {"path": "/{key}"}}}, keys=1, mix={"delete": 1}),
+               "undecided", 'add "absent": 404')
     cases.ends("no pass without that rule", cases.run("dies", http, expect={"ignore": ["recovery"]}), "undecided")
     cases.ends("writes do not recover", cases.run("freezes", http), "violated", "recovery: the final put")
     cases.ends("the load stalls", cases.run("stalls", http, expect={"recovers_within": "500 ms"}), "violated",

@@ -10,6 +10,7 @@
 #include "core/text/to_text.hpp"
 #include "sim/check/operations.hpp"
 #include "sim/hosted/programs/clients/lost_writes.hpp"
+#include "sim/hosted/programs/clients/result.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/stalls.hpp"
 #include "sim/world/verdict.hpp"
@@ -94,6 +95,7 @@ class HistoryJudge {
   }
 
   void check_recovery() {
+    if (template_lacks_absent()) return doubt_final_phase({"recovery"});
     outcome_.checks.judged("recovery");
     if (const auto& failure = final_.failure()) return report_final_failure(*failure);
     if (!final_.has_ended()) return doubt_final_phase({"recovery"});
@@ -156,7 +158,14 @@ class HistoryJudge {
     const auto& failure = final_.failure();
     if (!failure) return doubt(rules, "the run ended early", "see the other reasons");
     doubt(rules, "a final read kept failing (" + operations_[failure->last].reason + ")",
-          "raise config.recovery_timeout if the servers need longer");
+          template_lacks_absent() ? "add \"absent\": 404 to config.client.http.get"
+                                  : "raise config.recovery_timeout if the servers need longer");
+  }
+
+  // The server has answered the final read, but the client cannot interpret the answer.
+  [[nodiscard]] bool template_lacks_absent() const {
+    const auto& failure = final_.failure();
+    return failure && operations_[failure->last].reason.ends_with(missing_absent_hint);
   }
 
   void list_final_reads() {

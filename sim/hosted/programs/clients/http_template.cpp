@@ -287,7 +287,7 @@ ClientResult HttpTemplate::interpret(const HttpReply& reply) const {
   if (matches_any(unknown, reply)) return ClientResult::unknown(described());
   if (matches_any(fail, reply)) return ClientResult::failed(described());
   if (matches_any(absent, reply) || matches_any(not_swapped, reply)) return {};
-  const char* const hint = value && absent.empty() ? " (the template has no 'absent')" : "";
+  const char* const hint = value && absent.empty() ? missing_absent_hint : "";
   if (!matches_any(ok, reply))
     return ClientResult::unknown(described() + (reply.status == 404 ? hint : ""));
   if (!value) return {.swapped = true};

@@ -9,6 +9,9 @@
 
 namespace lockstep::sim::programs {
 
+// Ends the reason of a read that got status 404 from a template which does not say what that means.
+inline constexpr const char* missing_absent_hint = " (the template has no 'absent')";
+
 struct ClientResult {
   HistoryOperation::Outcome outcome = HistoryOperation::Outcome::ok;
   std::string reason = {};  // unless ok
