@@ -77,7 +77,7 @@ class _Simulator:
             return Run(pathlib.Path(summary["path"]))
         text = "\n".join([f"verdict: {summary['verdict']}", *summary["reasons"]])
         if summary["violations"]:
-            protocol = Run(pathlib.Path(summary["path"])).manifest["protocol"]
+            protocol = Run(pathlib.Path(summary["path"])).manifest["effective_scenario"].get("protocol", "")
             self._fail(text, self._shrunk(summary["path"] if changes else scenario, summary, protocol))
         self._fail(text, _steps_and_report(summary))
 
