@@ -40,6 +40,14 @@ class Mistakes(Case):
             self.assertEqual(re.findall(r"^  [A-Z] +(\d+) ", printed, re.M), steps, printed)
             self.assertNotIn("inferred", printed)
 
+    def test_a_walk_that_ends_its_process_leaves_its_scenario(self):
+        output = self.lockstep("fuzz", "ledger", "--walks", "--seeds", "1..20", "--stop-at", "1", "--json",
+                               "--set", "config.flaw=aborts", code=1)
+        first = json.loads(output.splitlines()[0])["firsts"][0]
+        run = ["run", first["file"], "--fabric", "loop", "--no-write"]
+        self.lockstep(*run, code=3)  # the ledger's own exit code
+        self.assertIn("verdict: pass", self.lockstep(*run, "--set", "config.flaw=none"))
+
     def test_a_shutdown_is_no_crash(self):
         summary = self.summary({"protocol": "mistakes", "duration": "300 ms"}, "--on", "processes")
         self.assertIn("verdict: pass", self.lockstep("replay", summary["path"]))

@@ -88,6 +88,36 @@ EARLY = """
     """
 
 
+# The second timer is set only while the write is in progress, and lasts much longer than a usual write.
+PATIENT = """
+    class Writer(Machine):
+        fuzzing = Fuzzing(faults=%r, timescale=ms(100), min_nodes=3, max_nodes=3)
+
+        def start(self):
+            self.set_timer("greet", ms(100))
+
+        @on_timer
+        def greet(self):
+            self.send_to_peers(Ping())
+            self.set_timer("greet", ms(100))
+
+        @on_message
+        def ping(self, sender: NodeId, message: Ping):
+            self.persist(Ping())
+            self.set_timer("complain", ms(80))
+
+        def persisted(self, upto):
+            self.cancel_timer("complain")
+
+        @on_record
+        def record(self, record: Ping): pass
+
+        @on_timer
+        def complain(self):
+            raise AssertionError("the write outlasted the timeout")
+    """
+
+
 class Campaigns(Project):
     def fuzz(self, seeds, *flags, code=0):
         return json.loads(self.lockstep("fuzz", "p.py", "--seeds", seeds, "--json", *flags, code=code))
@@ -130,6 +160,19 @@ class Campaigns(Project):
         for faults, code in ((["partition", "delay"], 0), (["clock"], 1)):
             self.protocol(EARLY % faults)
             self.fuzz("1..20", "--walks", "--stop-at", "1", code=code)
+
+    def test_a_walk_stalls_a_write_only_if_disks_may_be_slow(self):
+        self.protocol(PATIENT % ["partition"])
+        self.fuzz("1..100", "--walks")
+        self.protocol(PATIENT % ["partition", "slow_disk"])
+        self.fuzz("1..200", "--walks", code=1)
+        self.assertTrue(any("stall_disk" in path.read_text() for path in self.folder.glob("results/fuzz/*/seed-*")))
+
+    def test_a_late_answer_meets_a_later_request(self):
+        self.example("raft_kv.py", 'self.role == "leader" and m.term == self.term', 'self.role == "leader"')
+        first = self.fuzz("1..3000", "--walks", "--stop-at", "1", "--set", "nodes=5", code=1)["firsts"][0]
+        self.lockstep("run", first["file"], "--fabric", "loop", "--no-write", "--set",
+                      f"protocol={ROOT / 'docs/examples/raft_kv.py'}")
 
     def test_a_built_in_protocol_can_be_walked(self):
         self.assertIn("verdict: pass", self.lockstep("fuzz", "raft", "--walks", "--seeds", "1..10"))

@@ -1,10 +1,17 @@
 #include "sim/program/fuzz/generation.hpp"
 
 #include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <sstream>
+#include <stdexcept>
 #include <string>
+#include <system_error>
 #include <utility>
 
+#include "sim/base/process/programs.hpp"
 #include "sim/hosted/administration/generator.hpp"
+#include "sim/program/fuzz/programs.hpp"
 #include "sim/search/fuzz/declared_limits.hpp"
 #include "sim/search/fuzz/draw_programs.hpp"
 #include "sim/search/fuzz/uneven_links.hpp"
@@ -31,6 +38,33 @@ Json restricted(Json scenario, const CampaignPlan& plan) {
   for (const std::string& kind : plan.strategies.without)
     hosted::remove_administration(scenario, format.definition->description(), kind);
   return with_declared_limits(std::move(scenario), format);
+}
+
+// The walk may end or hang its process, so a worker performs it, and saves each stage of the
+// scenario as a line.
+Json walked_scenario(const CampaignPlan& plan, const guided::Recipe& recipe) {
+  const ScratchFile stages;
+  const auto save = [&](const Json& scenario) {
+    if (dprintf(stages.descriptor(), "%s\n", scenario.dump().c_str()) < 0)
+      throw std::system_error(errno, std::generic_category(), "cannot save the scenario of a walk");
+  };
+  const auto work = [&](const std::string&) {
+    RunOptions options;
+    options.search_steps = campaign_search_steps;
+    options.tests_shared_state = false;
+    return perform_walk(plan, recipe, options, true, save).scenario.dump();
+  };
+  WorkerPool pool(work, 1, worker_limits(plan.patience, false));
+  pool.give(0, "");
+  std::optional<WorkerAnswer> answer;
+  while (!answer) answer = pool.take(std::chrono::milliseconds(200));
+  if (answer->kind == WorkerAnswer::Kind::answered) return Json::parse(answer->text);
+  std::string last;
+  std::istringstream lines(stages.content());
+  for (std::string line; std::getline(lines, line) && !lines.eof();) last = line;
+  if (last.empty())
+    throw std::runtime_error("the walk failed before its first step: " + answer->text);
+  return Json::parse(last);
 }
 
 }  // namespace
@@ -63,14 +97,15 @@ std::string obstacle_to_walks(const CampaignPlan& plan) {
 }
 
 walk::Result perform_walk(const CampaignPlan& plan, const guided::Recipe& recipe,
-                          const RunOptions& options, bool wants_scenario) {
+                          const RunOptions& options, bool wants_scenario,
+                          std::function<void(const Json&)> save) {
   const auto draw = [&](std::uint64_t seed, const walk::Generator& generate) {
     return plan.settings.draw(seed,
                               [&](std::uint64_t one) { return restricted(generate(one), plan); });
   };
-  return walk::perform(
-      {protocol_named(plan.protocol), recipe, plan.strategies, plan.budget, draw, wants_scenario},
-      options);
+  return walk::perform({protocol_named(plan.protocol), recipe, plan.strategies, plan.budget, draw,
+                        wants_scenario, std::move(save)},
+                       options);
 }
 
 Json drawn_scenario(const CampaignPlan& plan, std::uint64_t seed) {
@@ -87,12 +122,7 @@ bool is_guided(const CampaignPlan& plan) {
 
 Json scenario_of(const CampaignPlan& plan, const guided::Recipe& recipe) {
   if (recipe.method == guided::Recipe::Method::broad) return drawn_scenario(plan, recipe.seed);
-  if (recipe.method == guided::Recipe::Method::walk) {
-    RunOptions options;
-    options.search_steps = campaign_search_steps;
-    options.tests_shared_state = false;
-    return perform_walk(plan, recipe, options, true).scenario;
-  }
+  if (recipe.method == guided::Recipe::Method::walk) return walked_scenario(plan, recipe);
   guided::Recipe attempt = recipe;
   return plan.settings.draw(recipe.seed, [&](std::uint64_t seed) {
     attempt.seed = seed;
@@ -107,11 +137,6 @@ Json scenario_of(const CampaignPlan& plan, const guided::Recipe& recipe) {
 
 Json scenario_of(const CampaignPlan& plan, const Finding& finding) {
   Json scenario = finding.scenario;
-  // Repeating such a walk would end this process too.
-  const bool is_fatal =
-      finding.end.kind == RunEnd::Kind::died || finding.end.kind == RunEnd::Kind::hung;
-  if (scenario.is_null() && is_fatal && finding.recipe.method == guided::Recipe::Method::walk)
-    return nullptr;
   try {
     if (scenario.is_null() && !finding.first_seed) scenario = scenario_of(plan, finding.recipe);
   } catch (const std::exception&) {

@@ -8,6 +8,7 @@ namespace lockstep::sim {
 
 [[nodiscard]] guided::Strategies strategies_of(const CampaignPlan& plan);
 [[nodiscard]] walk::Result perform_walk(const CampaignPlan& plan, const guided::Recipe& recipe,
-                                        const RunOptions& options, bool wants_scenario);
+                                        const RunOptions& options, bool wants_scenario,
+                                        std::function<void(const Json&)> save = {});
 
 }  // namespace lockstep::sim

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "core/base/digest.hpp"
+#include "core/base/random.hpp"
 #include "sim/base/process/heartbeat.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/search/guided/fault_writer.hpp"
@@ -20,7 +21,8 @@ std::uint64_t hash_of(std::string_view type) {
 
 }  // namespace
 
-LiveRun::LiveRun(Scenario& scenario) : scenario_(scenario) {}
+LiveRun::LiveRun(Scenario& scenario, std::function<void()> on_new_faults)
+    : scenario_(scenario), on_new_faults_(std::move(on_new_faults)) {}
 
 Outcome LiveRun::execute(RunOptions options, std::function<void()> script) {
   script_ = std::move(script);
@@ -90,6 +92,7 @@ void LiveRun::add_faults(const Json& faults) {
     const Fault& fault = scenario_.faults.emplace_back(std::move(read));
     run_->faults.at(fault.from, [this, &fault] { run_->faults.strike(fault); });
   }
+  on_new_faults_();
 }
 
 std::vector<std::pair<std::string, Duration>> LiveRun::timers(std::uint32_t node) const {
@@ -119,8 +122,10 @@ void LiveRun::stepped(Instant, NodeId id, const hosted::Machine& machine,
       }
     } else if (const auto* persist = std::get_if<Persist<Payload>>(&effect)) {
       const bool follows = std::holds_alternative<Persisted>(event);
-      outputs_.push_back(
-          {node, follows ? Kind::next_write : Kind::write, hash_of(persist->records.front().type)});
+      std::uint64_t type = hash_of(persist->records.front().type);
+      if (const auto* cause = std::get_if<Received<Payload>>(&event))
+        type = mix_seed(type, hash_of(cause->message.type));
+      outputs_.push_back({node, follows ? Kind::next_write : Kind::write, type});
     } else if (std::holds_alternative<Notify<Payload>>(effect)) {
       outputs_.push_back({node, Kind::notice});
     }

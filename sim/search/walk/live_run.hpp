@@ -31,7 +31,8 @@ struct Output {
   };
   std::uint32_t node = 0;
   Kind kind = Kind::notice;
-  std::uint64_t type = 0;  // a hash of the message's or the record's type
+  // A hash of the message's type, or of the types of the record and the message that caused it.
+  std::uint64_t type = 0;
 };
 
 class LiveRun final : private Fabric, private RunObserver, private hosted::StepObserver {
@@ -39,7 +40,7 @@ class LiveRun final : private Fabric, private RunObserver, private hosted::StepO
   static constexpr std::size_t max_faults = 1024;
 
   // The scenario must outlive this object, and gets the added faults.
-  explicit LiveRun(Scenario& scenario);
+  LiveRun(Scenario& scenario, std::function<void()> on_new_faults);
   // Calls the script before the first event. The run ends when the script returns.
   [[nodiscard]] Outcome execute(RunOptions options, std::function<void()> script);
 
@@ -79,7 +80,7 @@ class LiveRun final : private Fabric, private RunObserver, private hosted::StepO
 
   Scenario& scenario_;
   const std::unique_ptr<Fabric> loop_ = make_loop_fabric(scenario_);
-  std::function<void()> script_;
+  std::function<void()> on_new_faults_, script_;
   Stepper* stepper_ = nullptr;
   RunState* run_ = nullptr;
   EditableWorld* world_ = nullptr;

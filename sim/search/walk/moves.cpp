@@ -116,11 +116,18 @@ void Moves::interrupt(const Output& output) {
   target_.reset();
   interrupted_ = true;
   const bool writes = output.kind >= Output::Kind::write;
+  if (writes && chance(style_.stalls)) return stall(output.node);
   if (writes && restarts_) return reboot(dice_.one_in(8) ? quorum_ : Nodes{output.node});
   Nodes reached = quorum_;
   std::erase(reached, output.node);
   dice_.shuffle(reached);
   const auto others = static_cast<std::uint32_t>(reached.size());
+  // A late answer does harm only if it takes the place of an answer that never comes.
+  if (answers_ && answers_->request && others > 0) {
+    reached.resize(others - std::min<std::size_t>(others, answers_->senders.size()));
+    reached.push_back(output.node);
+    return separate(reached, end_);
+  }
   if (others > 0 && has_requests_ && chance(style_.variety / 2)) {  // a rival instead of a fault
     interrupted_ = false;
     return add_any_request(reached.front(), false);
@@ -136,6 +143,19 @@ void Moves::interrupt(const Output& output) {
     reboot({output.node});
 }
 
+// The write takes so long that the node times out meanwhile. The other nodes go on.
+void Moves::stall(std::uint32_t node) {
+  interrupted_ = false;
+  const Duration from = soon();
+  const Duration length =
+      style_.fires_timers ? style_.hop * dice_.pick({30, 30, 130}) : draw_long_delay();
+  add({from, from + length}, "stall_disk", node_name(node + 1));
+  commit();
+  if (!style_.fires_timers) return;
+  settle();
+  time_out(node);
+}
+
 // The answers to this step arrive in the same phase of a later turn, or soon after it.
 void Moves::hold_answers(const Output& output, const Nodes& reached) {
   const bool is_broadcast = output.kind == Output::Kind::broadcast;
@@ -146,11 +166,19 @@ void Moves::hold_answers(const Output& output, const Nodes& reached) {
     add({from, end_}, "cut", {{"from", names_of(reached)}, {"to", names_of(missed)}});
   Duration delay =
       (end_ - begin_) * dice_.pick({1, 2, 2, 3}) + style_.hop * dice_.pick({0, 4, 8, 16});
+  // The request is to be repeated just before the answers arrive, so elections must be over.
+  const bool is_request = style_.fires_timers && serves_;
+  if (is_request)
+    delay = (end_ - begin_) * dice_.pick({1, 2, 2, 2, 3}) + (last_move_ - style_.hop * 4 - now_);
   if (!style_.fires_timers) delay = draw_long_delay();
   add({from, end_}, "delay",
       {{"to", names_of(is_broadcast ? Nodes{output.node} : quorum_)}, {"by", to_text(delay)}});
   commit();
-  if (is_broadcast) late_answers_.emplace_back(now_ + delay, output.node);
+  if (!is_broadcast) return;
+  LateAnswers& late =
+      late_answers_.emplace_back(LateAnswers{now_ + delay, output.node, reached, {}});
+  std::erase(late.senders, output.node);
+  if (is_request && !late.senders.empty()) late.request = kind_of(output, true);
 }
 
 // The nodes lose their memory and their unsynced writes.
@@ -236,8 +264,13 @@ void Moves::note(const Output& output) {
   if (output.kind == Output::Kind::local_message) return;
   if (!writes) ++sends_;
   const StepKind kind = kind_of(output, serves_);
-  kinds_.insert(kind);
+  const bool is_new = kinds_.insert(kind).second;
   if (!target_ || hit_ || now_ >= last_move_) return;
+  // A write that no earlier turn had is probably part of a recovery, such as that of a snapshot.
+  if (style_.stalls > 0 && writes && is_new && begin_ > Duration(0) && dice_.one_in(2)) {
+    hit_ = output;
+    return;
+  }
   if (kind != *target_ && style_.variety == 0) return;
   // Several nodes make the same write, and any of them may be the one to lose it.
   if (kind == *target_ ? !writes || dice_.one_in(2)

@@ -18,6 +18,14 @@ using Nodes = std::vector<std::uint32_t>;  // counted from 0
 
 [[nodiscard]] bool includes(const Nodes& nodes, std::uint32_t node);
 
+// The answers to a broadcast, which are held back until a later turn.
+struct LateAnswers {
+  Duration due;
+  std::uint32_t asker = 0;
+  Nodes senders;
+  std::optional<StepKind> request;  // the kind of the broadcast, if it served a request
+};
+
 class Moves : protected guided::FaultWriter {
  protected:
   Moves(const FaultWriter& writer, const Style& style, const Plan& plan, LiveRun& run);
@@ -58,19 +66,21 @@ class Moves : protected guided::FaultWriter {
   std::uint32_t leader_ = nodes_, rebooted_ = nodes_;
   Nodes lost_;
   std::vector<Duration> active_at_ = std::vector<Duration>(nodes_);  // within a quorum
-  std::vector<std::pair<Duration, std::uint32_t>> late_answers_;     // when, and for which node
+  std::vector<LateAnswers> late_answers_;
   bool is_restless_ = false;
 
   // The current turn.
   Nodes quorum_;
   std::uint32_t starter_ = 0;
   Duration begin_, last_move_, end_;
-  std::optional<StepKind> target_;  // nothing if the turn is not to be interrupted
+  std::optional<StepKind> target_;      // nothing if the turn is not to be interrupted
+  std::optional<LateAnswers> answers_;  // that arrive in this turn
   bool interrupted_ = false, serves_ = false;
 
  private:
   void add_any_request(std::uint32_t node, bool is_last);
   void interrupt(const Output& output);
+  void stall(std::uint32_t node);
   void hold_answers(const Output& output, const Nodes& reached);
   void note(const Output& output);
 

@@ -25,7 +25,7 @@ class Turns : Moves {
 
   Report take_all(std::uint64_t seed) {
     const std::size_t repeated = plan_.turns.size();
-    const std::size_t count =
+    std::size_t count =
         repeated == 0 ? style_.turns
                       : std::min<std::size_t>(repeated + 2 + mix_seed(seed, 1) % 2, max_turns);
     Report report;
@@ -37,11 +37,14 @@ class Turns : Moves {
       // A branch often needs another accident than those that have led to it.
       is_loyal_ = own == plan_.root || mix_seed(own, 2) % 2 == 0;
       const std::uint64_t earlier = outputs_;
+      // Late answers show their damage in a later turn.
+      if (awaits_answers()) count = std::clamp<std::size_t>(turn + 2, count, max_turns);
       take_turn(turn == 0, turn + 1 == count && !style_.checks_liveness);
       idle_turns = outputs_ == earlier ? idle_turns + 1 : 0;
       if (turn + 1 == count || turn + 3 >= max_turns || is_over()) continue;
       if (turn + 1 < repeated) continue;
-      for (const std::uint64_t fact : run_.facts()) {
+      for (std::uint64_t fact : run_.facts()) {
+        if (awaits_answers()) fact = mix_seed(fact, 1);
         if (!facts.insert(fact).second || turn < repeated) continue;
         report.states.push_back(fact);
         report.turns.push_back(turn + 1);
@@ -74,6 +77,7 @@ class Turns : Moves {
     settle();  // what the nodes do as they start, and what a clog has held back
     const bool has_started = is_first && sends_ > 0;
     if (!has_started || dice_.one_in(4)) take_over(wait);
+    if (answers_ && answers_->request) await_answers();
     if (has_leaders_ || is_last || description_.service) serve(is_last);
     target_.reset();
     run_until(end_ - instant);
@@ -91,15 +95,31 @@ class Turns : Moves {
     if (leader_ < nodes_) active_at_[leader_] = now_;
   }
 
+  [[nodiscard]] bool awaits_answers() const {
+    return std::ranges::any_of(
+        late_answers_, [&](const LateAnswers& late) { return late.request && late.due > now_; });
+  }
+
+  // The node leads again, if need be after another leader has brought it up to date. Its next
+  // request then meets the answers to the earlier one.
+  void await_answers() {
+    if (leader_ != answers_->asker && includes(quorum_, leader_)) {
+      time_out(leader_);
+      starter_ = answers_->asker;
+      take_over(Duration(0));
+    }
+    if (!goes_on()) return;
+    run_until(answers_->due - style_.hop);
+    if (!chance(2)) target_ = answers_->request;
+  }
+
   // A kind that most walks lack is rare enough to deserve attention whenever it occurs.
   void draw_target(bool is_last) {
-    if (is_last) return;
-    std::vector<std::uint32_t> weights;
-    for (const StepKind kind : plan_.kinds) weights.push_back(weight_of(kind));
+    if (is_last || (awaits_answers() && !chance(2))) return;
     if (is_loyal_ && chance(style_.favourite)) {
       target_ = style_.favourite_kind;
     } else if (!chance(2)) {
-      target_ = weights.empty() ? 0 : plan_.kinds[dice_.weighted(weights)];
+      target_ = draw_kind(dice_, plan_.kinds);
     }
   }
 
@@ -114,12 +134,17 @@ class Turns : Moves {
       std::ranges::stable_sort(quorum_, {}, [&](std::uint32_t node) { return active_at_[node]; });
     }
     // A node that is about to get late answers should have asked the same question again by then.
-    const auto is_due = [&](const auto& late) {
-      return late.first > now_ && late.first < now_ + (end_ - begin_);
+    const auto is_due = [&](const LateAnswers& late) {
+      return late.due > now_ && late.due < now_ + (end_ - begin_) && includes(quorum_, late.asker);
     };
     const auto late = std::ranges::find_if(late_answers_, is_due);
-    is_answered_ = late != late_answers_.end() && includes(quorum_, late->second);
-    if (is_answered_) std::iter_swap(quorum_.begin(), std::ranges::find(quorum_, late->second));
+    answers_ = late == late_answers_.end() ? std::nullopt : std::optional(*late);
+    if (answers_) {
+      std::stable_partition(quorum_.begin(), quorum_.end(),
+                            [&](std::uint32_t node) { return !includes(late->senders, node); });
+      const auto asker = std::ranges::find(quorum_, late->asker);
+      std::rotate(quorum_.begin(), asker, asker + 1);
+    }
     // Traitors can tell each quorum another story.
     std::stable_partition(quorum_.begin(), quorum_.end(), [&](std::uint32_t node) {
       return std::ranges::count(sketch_.stage.culprits, node + 1) > 0;
@@ -132,13 +157,14 @@ class Turns : Moves {
     size = std::clamp<std::size_t>(size, 1, quorum_.size());
     // The link to the previous quorum is not always the node that was left out longest.
     const auto rest = static_cast<std::uint32_t>(quorum_.size() - size + 1);
-    if (chance(4)) std::swap(quorum_[size - 1], quorum_[size - 1 + dice_.below(rest)]);
+    if (chance(late_answers_.empty() ? 4 : 1))
+      std::swap(quorum_[size - 1], quorum_[size - 1 + dice_.below(rest)]);
     const auto rebooted = std::ranges::find(quorum_, std::exchange(rebooted_, nodes_));
     if (rebooted != quorum_.end() &&
         rebooted >= quorum_.begin() + static_cast<std::ptrdiff_t>(size) && !dice_.one_in(4))
       std::swap(quorum_[size - 1], *rebooted);
     quorum_.resize(size);
-    starter_ = is_answered_ || dice_.one_in(2) ? quorum_.front() : dice_.pick(quorum_);
+    starter_ = answers_ || dice_.one_in(2) ? quorum_.front() : dice_.pick(quorum_);
   }
 
   void lose_node() {
@@ -184,12 +210,12 @@ class Turns : Moves {
   }
 
   void take_over(Duration wait) {
-    if (has_leaders_ && includes(quorum_, leader_) && leader_ != starter_ && chance(style_.keeps))
-      return;
+    const bool may_stay = has_leaders_ && includes(quorum_, leader_) && leader_ != starter_;
+    if (may_stay && !answers_ && chance(style_.keeps)) return;
     bool has_effect = !has_leaders_ && has_requests_ && !description_.service &&
                       chance(style_.requests) && request(starter_);
     const std::uint64_t earlier = elections_;
-    const bool insists = style_.fires_timers && (is_answered_ || chance(style_.insistence));
+    const bool insists = style_.fires_timers && (answers_ || chance(style_.insistence));
     const auto is_done = [&] {
       return !goes_on() || (elections_ != earlier && (!insists || leader_ == starter_));
     };
@@ -225,9 +251,10 @@ class Turns : Moves {
   // Damage shows when the quorum reads, or decides something else in the place of what it has lost.
   void serve(bool is_last) {
     serves_ = has_leaders_;
-    if (is_last || chance(style_.reads)) read(is_last);
+    const bool repeats = answers_ && answers_->request;
+    if (!repeats && (is_last || chance(style_.reads))) read(is_last);
     const bool is_wanted =
-        is_last ? !description_.service || dice_.one_in(2) : chance(style_.requests);
+        repeats || (is_last ? !description_.service || dice_.one_in(2) : chance(style_.requests));
     const std::uint32_t count = !is_wanted ? 0 : chance(style_.variety) ? dice_.between(2, 3) : 1;
     for (std::uint32_t i = 0; i < count && goes_on(); ++i) {
       const std::uint32_t node = includes(quorum_, leader_) ? leader_
@@ -249,11 +276,20 @@ class Turns : Moves {
     if (sketch_.stage.clients > 0 && goes_on()) run_until(now_ + style_.hop * 20);
   }
 
-  bool is_answered_ = false;  // the starter gets late answers in this turn
-  bool is_loyal_ = true;      // to the favourite kind of step
+  bool is_loyal_ = true;  // to the favourite kind of step
 };
 
 }  // namespace
+
+StepKind draw_kind(Dice& dice, const Numbers& kinds) {
+  if (kinds.empty()) return 0;
+  // However many kinds have the lowest weight, together they count as at most six.
+  const auto plain = static_cast<std::uint32_t>(std::ranges::count(kinds, 1U, weight_of));
+  std::vector<std::uint32_t> weights;
+  for (const StepKind kind : kinds)
+    weights.push_back(weight_of(kind) == 1 ? 6 : weight_of(kind) * std::max(plain, 6U));
+  return kinds[dice.weighted(weights)];
+}
 
 Report take_turns(const guided::FaultWriter& writer, const Style& style, const Plan& plan,
                   std::uint64_t seed, LiveRun& run) {

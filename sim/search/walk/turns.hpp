@@ -29,6 +29,7 @@ struct Style {
   std::uint32_t keeps = 0;      // a leader that belongs to the next quorum stays
   std::uint32_t backlog = 0;    // a leader gets further requests after an interruption
   std::uint32_t requests = 0, reads = 0, reboots = 0, delays = 0, slow_disks = 0;
+  std::uint32_t stalls = 0;          // an interrupted write takes very long instead of being lost
   std::uint32_t crowds = 0;          // the whole quorum times out
   std::uint32_t insistence = 0;      // a node times out until it is the leader itself
   std::uint32_t administration = 0;  // a request is one of `administered`
@@ -39,6 +40,9 @@ struct Style {
 };
 
 inline constexpr std::uint32_t max_turns = 16;  // with those that a branch repeats
+
+// One of the kinds, by their weights, or 0 if there are none.
+[[nodiscard]] StepKind draw_kind(Dice& dice, const Numbers& kinds);
 
 // Performs the turns of a walk, and appends their faults to the writer's sketch.
 class LiveRun;

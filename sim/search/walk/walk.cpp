@@ -1,6 +1,7 @@
 #include "sim/search/walk/walk.hpp"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -44,10 +45,10 @@ class Walk : Cluster, guided::FaultWriter {
         task_(task),
         plan_(plan) {
     draw_style();
+    draw_separation();
     // Another seed means that --set did not fit, and it may ask for a size that walks avoid.
     const bool takes_any_size = seed != plan.root && dice_.one_in(2);
     if (is_hosted_ && sketch.stage.kinds.empty() && !takes_any_size) draw_size();
-    draw_separation();
     is_hosted_ ? begin_hosted() : begin_built_in();
   }
 
@@ -64,7 +65,15 @@ class Walk : Cluster, guided::FaultWriter {
     }
     style_.checks_liveness = draws_liveness();
     Report report;
-    LiveRun run(result.walked);
+    const auto save = [&] {
+      if (!task_.save) return;
+      Json so_far = scenario_;
+      so_far["title"] = title();
+      so_far["duration"] = to_text(result.walked.duration);
+      task_.save(in_reading_order(so_far));
+    };
+    save();
+    LiveRun run(result.walked, save);
     result.outcome = run.execute(
         options, [&] { report = take_turns(*this, style_, plan_, task_.recipe.seed, run); });
     const bool passed = result.outcome.verdict == RunVerdict::pass;
@@ -76,7 +85,7 @@ class Walk : Cluster, guided::FaultWriter {
         !report.is_restless && (passed ? style_.checks_liveness
                                        : result.outcome.violations.empty() && may_check_liveness());
     if (passed && !checks_liveness && !task_.wants_scenario) return result;
-    scenario_["title"] = "A walk, from seed " + std::to_string(task_.recipe.seed);
+    scenario_["title"] = title();
     const Json whole =
         is_hosted_ ? finish_hosted(checks_liveness, report.nodes) : finish_built_in();
     result.scenario = task_.draw(task_.recipe.seed, [&](std::uint64_t) { return whole; });
@@ -84,15 +93,20 @@ class Walk : Cluster, guided::FaultWriter {
   }
 
  private:
+  [[nodiscard]] std::string title() const {
+    return "A walk, from seed " + std::to_string(task_.recipe.seed);
+  }
+
   void draw_style() {
     style_.timescale = pace_;
     style_.turns = dice_.pick({3U, 4U, 4U, 5U, 6U, 8U});
     style_.favourite = dice_.pick({3U, 6U, 8U});
     style_.stale = style_.requests = 8;
     style_.reboots = uses(Strategy::crashes, 2) ? dice_.pick({2U, 4U, 8U}) : 0;
+    style_.stalls = allows("slow_disk") && dice_.one_in(6) ? 6 : 0;
     style_.crowds = description_.byzantine ? 6 : 0;
     style_.insistence = dice_.pick({0U, 0U, 6U});
-    style_.administration = dice_.pick({0U, 8U, 8U});
+    style_.administration = dice_.pick({0U, 0U, 8U, 8U, 8U});
     // A further accident usually spoils what another one has prepared, so half of the walks have
     // none.
     if (!chance_of(4)) {
@@ -107,19 +121,26 @@ class Walk : Cluster, guided::FaultWriter {
       if (dice_.one_in(4)) style_.crowds = 4;
       style_.administration /= 2;
     }
-    for (const std::string_view kind :
-         {hosted::membership, hosted::transfers, hosted::compaction}) {
-      if (dice_.one_in(3) || std::ranges::count(strategies_.without, kind) > 0) continue;
-      for (const std::string& type : description_.administration) {
-        if (hosted::administration_kind(type) != kind || style_.administration == 0) continue;
-        style_.administered.push_back(type);
-        changes_voters_ = changes_voters_ || kind == hosted::membership;
-      }
+    if (style_.administration > 0) draw_administration();
+    if (plan_.kinds.empty()) style_.variety = 2;  // every kind of step counts as rare
+    style_.favourite_kind = draw_kind(dice_, plan_.kinds);
+  }
+
+  // At least one of the protocol's kinds of administration.
+  void draw_administration() {
+    guided::Names kinds;
+    for (const std::string& type : description_.administration) {
+      const std::string kind(hosted::administration_kind(type));
+      if (std::ranges::count(strategies_.without, kind) + std::ranges::count(kinds, kind) == 0)
+        kinds.push_back(kind);
     }
-    std::vector<std::uint32_t> weights;
-    for (const StepKind kind : plan_.kinds) weights.push_back(weight_of(kind));
-    if (weights.empty()) style_.variety = 2;  // every kind of step counts as rare
-    if (!weights.empty()) style_.favourite_kind = plan_.kinds[dice_.weighted(weights)];
+    if (kinds.empty()) return;
+    kinds = draw_some(kinds, dice_.between(1, static_cast<std::uint32_t>(kinds.size())));
+    changes_voters_ = std::ranges::count(kinds, hosted::membership) > 0;
+    for (const std::string& type : description_.administration) {
+      if (std::ranges::count(kinds, hosted::administration_kind(type)) > 0)
+        style_.administered.push_back(type);
+    }
   }
 
   void draw_separation() {
@@ -129,9 +150,16 @@ class Walk : Cluster, guided::FaultWriter {
     });
     if (separations.empty()) return;
     // A loss happens as a message is sent, and so spares the late messages of earlier turns.
-    if (allows("lose") && allows("delay") && uses(Strategy::priorities, 6)) {
+    if (allows("lose") && allows("delay") && uses(Strategy::priorities, 5)) {
       style_.holds_answers = true;
-      style_.backlog = 4;
+      style_.backlog = 6;
+      // Other accidents would rarely let the same node ask again.
+      style_.stalls = 0;
+      if (dice_.one_in(2)) style_.reboots = 0;
+      if (dice_.one_in(2)) {
+        style_.administered.clear();
+        changes_voters_ = false;
+      }
       style_.separation = "lose";
       return;
     }
@@ -150,8 +178,11 @@ class Walk : Cluster, guided::FaultWriter {
       nodes += dice_.one_in(8) ? 1 : 0;
     } else {
       const std::uint32_t two = fuzzing.needs_majority ? 0 : 3;
-      nodes = 2 + static_cast<std::uint32_t>(changes_voters_ ? dice_.weighted({0, 1, 4, 2})
-                                                             : dice_.weighted({two, 8, 1, 4}));
+      // Only with five nodes can other leaders work without both the asker and the answerer.
+      const std::uint32_t five = style_.holds_answers ? 3 : 1;
+      const std::size_t size = changes_voters_ ? dice_.weighted({0, 1, 4, 2 * five})
+                                               : dice_.weighted({two, 8, 1, 4 * five});
+      nodes = 2 + static_cast<std::uint32_t>(size);
     }
     nodes = std::clamp(nodes, fuzzing.min_nodes, fuzzing.max_nodes);
     scenario_["nodes"] = sketch.stage.nodes = nodes;
@@ -231,6 +262,28 @@ class Walk : Cluster, guided::FaultWriter {
     sketch.calm = std::max(sketch.calm, pace_ * 4 * style_.turns);
     if (attacks_.draw_workload != nullptr) attacks_.draw_workload(sketch);
     add_expectations(sketch, attacks_);
+    if (!has_culprits(sketch.stage) || !may_have_certificates(task_.protocol.format)) return;
+    if (dice_.one_in(2)) faults().assign(1, {{"at", "0 s"}, {"traitor", draw_item_changer()}});
+  }
+
+  // Changes one item of some lists, which only a check of all items exposes. The other messages are
+  // true, so the traitor takes part in many turns. A description does not tell lists from structs.
+  Json draw_item_changer() {
+    Json traitor{{"who", Json::array()}, {"does", Json::array()}};
+    for (const std::uint32_t node : sketch.stage.culprits)
+      traitor["who"].push_back(node_name(node));
+    std::set<std::string> lists;
+    for (const MessageFormat& message : task_.protocol.format.messages) {
+      for (const std::string& field : message.fields) {
+        if (field.find('.') != std::string::npos) lists.insert(field.substr(0, field.rfind('.')));
+      }
+    }
+    for (const std::string& list : draw_some({lists.begin(), lists.end()}, 1 + lists.size() / 4)) {
+      const Json lie{{"field", list}, {"add", 1}, {"item", dice_.pick({0, -1})}, {"times", 100}};
+      traitor["does"].push_back({{"lie", lie}});
+    }
+    if (lists.empty()) return draw_traitor(dice_, sketch.stage);
+    return traitor;
   }
 
   Json finish_built_in() {

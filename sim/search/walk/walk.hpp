@@ -26,6 +26,8 @@ struct Task {
   // Calls the generator, and applies the campaign's settings to its scenario.
   std::function<Json(std::uint64_t seed, const Generator&)> draw;
   bool wants_scenario = false;
+  // If set, this gets the scenario whenever it has grown, in case the walk ends the process.
+  std::function<void(const Json&)> save = {};
 };
 
 struct Result {
