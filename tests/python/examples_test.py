@@ -15,7 +15,9 @@ from cpu_limit import run_with_cpu_limit  # noqa: E402
 from mutants_examples import EXAMPLES, Bug, PatchError  # noqa: E402
 from mutants_examples_report import BugResult, Campaign, Results  # noqa: E402
 
-PROTOCOLS = ("abd", "chain", "paxos", "swim", "tendermint", "viewstamped", "causal_store", "or_set")
+PROTOCOLS = ("abd", "chain", "paxos", "swim", "tendermint", "viewstamped", "causal_store", "or_set",
+             "kafka", "mongo", "bookkeeper")
+FURTHER_PROTOCOLS = ("e3pc", "raft_kv", "zab")
 EASY_BUG = "swim_refutation_keeps_timer"
 
 
@@ -39,7 +41,7 @@ class Examples(Project):
         checked = [line.partition(":")[0] for line in self.benchmark("--check").splitlines()]
         self.assertCountEqual(checked, {path.stem for path in EXAMPLES.glob("bugs/*/*")})
         self.assertEqual({name.partition("_")[0] for name in checked},
-                         {name.partition("_")[0] for name in (*PROTOCOLS, "e3pc", "raft_kv", "zab")})
+                         {name.partition("_")[0] for name in (*PROTOCOLS, *FURTHER_PROTOCOLS)})
 
     def test_a_wrong_patch_or_scenario_is_rejected(self):
         patch = self.folder / "s.patch"
