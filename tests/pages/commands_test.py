@@ -56,7 +56,7 @@ def checkout(folder, programs, blocks):
     made = shutil.ignore_patterns("__pycache__", "runs", "sweeps", "fuzz")
     for name in ("docs", "deploy", "plots", "results", "scenarios", "sdk", "tools"):
         shutil.copytree(ROOT / name, folder / name, ignore=made)
-    for name in ("lockstep", "LICENSE"):
+    for name in ("lockstep", "CMakeLists.txt", "LICENSE"):
         shutil.copy(ROOT / name, folder)
     (folder / "build/programs").mkdir(parents=True)
     shutil.copy(programs / "tests.txt", folder / "build")
@@ -88,6 +88,9 @@ def check_block(checks, notes, number, block, shown):
     packages = re.findall(r"^[\w.+-]+", (ROOT / "tools/packages.txt").read_text(), re.M)
     if missing and missing <= set(packages):
         print(f"left out: {block} needs {' '.join(sorted(missing))}")
+        return
+    if download := re.search(r"^lockstep program: cannot fetch ([^:]+):", errors, re.M):
+        print(f"left out: {block} downloads {download[1]}; the test programs.published runs that command")
         return
     if shown and "verdict: violated" in shown.text and re.fullmatch(r"exit 1: .*\nexit 1: source .*\n", failed):
         failed = ""
