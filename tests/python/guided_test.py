@@ -177,6 +177,13 @@ class Campaigns(Project):
     def test_a_built_in_protocol_can_be_walked(self):
         self.assertIn("verdict: pass", self.lockstep("fuzz", "raft", "--walks", "--seeds", "1..10"))
 
+    def test_the_scenarios_of_built_in_walks_are_valid(self):
+        """The first seed draws a cluster with its own workload, and the second a script that outlasts the walk."""
+        for protocol, first, seed in (("groups", 35, 35), ("raft", 1000001, 1000016)):
+            self.write("s.json", self.lockstep("fuzz", protocol, "--walks", "--seeds", f"{first}..{seed}",
+                                               "--print", str(seed)))
+            self.lockstep("validate", "s.json")
+
     def test_only_declared_faults_occur(self):
         self.protocol(CHATTER % ["crash", "delay", "clog", "pause"])
         self.fuzz("1..100")

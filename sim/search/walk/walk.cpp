@@ -26,10 +26,21 @@ namespace {
 using guided::instant;
 using guided::Strategy;
 
+bool is_treason(const Json& fault) { return fault.contains("traitor") || fault.contains("twins"); }
+
+// A `still` sketch is a whole scenario with a special purpose, and takes no further faults.
+Sketch draw_open_cluster(const Protocol& protocol, std::uint64_t seed) {
+  for (std::uint64_t stream = 0x7374796C;; ++stream) {
+    Sketch sketch(mix_seed(seed, stream));
+    draw_cluster(sketch, protocol, seed);
+    if (!sketch.still) return sketch;
+  }
+}
+
 // Owns the sketch, which the base class of Walk refers to.
 struct Cluster {
-  Cluster(const Protocol& protocol, std::uint64_t seed) : sketch(mix_seed(seed, 0x7374796C)) {
-    draw_cluster(sketch, protocol, seed);
+  Cluster(const Protocol& protocol, std::uint64_t seed)
+      : sketch(draw_open_cluster(protocol, seed)) {
     sketch.owes = false;  // only now, so that the network is not too slow
     sketch.scenario["faults"] = Json::array();
   }
@@ -256,14 +267,15 @@ class Walk : Cluster, guided::FaultWriter {
     if (!attacks_.chooses_culprits && survives_treason(attacks_) && !has_culprits(sketch.stage))
       draw_culprits(dice_, sketch.stage);
     draw_faults(sketch, attacks_);
-    std::erase_if(faults(), [](const Json& fault) {
-      return !fault.contains("at") || !(fault.contains("traitor") || fault.contains("twins"));
-    });
+    std::erase_if(faults(),
+                  [](const Json& fault) { return !fault.contains("at") || !is_treason(fault); });
     sketch.calm = std::max(sketch.calm, pace_ * 4 * style_.turns);
     if (attacks_.draw_workload != nullptr) attacks_.draw_workload(sketch);
     add_expectations(sketch, attacks_);
     if (!has_culprits(sketch.stage) || !may_have_certificates(task_.protocol.format)) return;
-    if (dice_.one_in(2)) faults().assign(1, {{"at", "0 s"}, {"traitor", draw_item_changer()}});
+    if (!dice_.one_in(2)) return;
+    std::erase_if(faults(), is_treason);
+    faults().push_back({{"at", "0 s"}, {"traitor", draw_item_changer()}});
   }
 
   // Changes one item of some lists, which only a check of all items exposes. The other messages are
@@ -282,12 +294,14 @@ class Walk : Cluster, guided::FaultWriter {
       const Json lie{{"field", list}, {"add", 1}, {"item", dice_.pick({0, -1})}, {"times", 100}};
       traitor["does"].push_back({{"lie", lie}});
     }
-    if (lists.empty()) return draw_traitor(dice_, sketch.stage);
-    return traitor;
+    return lists.empty() ? draw_traitor(dice_, sketch.stage) : traitor;
   }
 
   Json finish_built_in() {
-    scenario_["duration"] = to_text(std::max(sketch.calm, latest_start()) + pace_ * 4);
+    // The workload was drawn for the earlier duration.
+    const Duration drawn = parse_duration(scenario_["duration"].get<std::string>()).value();
+    const Duration walked = std::max(sketch.calm, latest_start()) + pace_ * 4;
+    scenario_["duration"] = to_text(std::max(drawn, walked));
     return in_reading_order(scenario_);
   }
 
