@@ -42,6 +42,16 @@ def processes_with(mark):
     return found
 
 
+def ends(number):
+    """A killed process remains until the kernel has scheduled it, which takes a while on a busy machine."""
+    try:
+        handle = os.pidfd_open(number)
+    except ProcessLookupError:
+        return True
+    with open(handle, "rb", buffering=0):
+        return bool(select.select([handle], [], [], 60)[0])
+
+
 def refuse(call):
     """Installs a seccomp filter under which a system call fails with EPERM, as in some containers."""
     load_number, if_call, fail, allow = (0x20, 0, 0, 0), (0x15, 0, 1, call), (6, 0, 0, 0x50001), (6, 0, 0, 0x7fff0000)
@@ -275,7 +285,7 @@ class BrokenPrograms(unittest.TestCase):
                 reasons = [reason for reason in summary["reasons"] if not reason.startswith("note: ")]
                 self.assertEqual((summary["verdict"], len(reasons)), ("violated", 1), reasons)
                 self.assertRegex(reasons[0], line)
-                self.assertEqual(processes_with(mark), [])
+                self.assertEqual([number for number in processes_with(mark) if not ends(number)], [])
 
     def test_a_node_that_does_not_answer_init(self):
         self.assertRegex(run(ONE_REQUEST, ["/bin/sleep", "1000"])["reasons"][0], "startup: n0 .* has not answered init")
