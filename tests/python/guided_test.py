@@ -175,7 +175,9 @@ class Campaigns(Project):
                       f"protocol={ROOT / 'docs/examples/raft_kv.py'}")
 
     def test_a_built_in_protocol_can_be_walked(self):
-        self.assertIn("verdict: pass", self.lockstep("fuzz", "raft", "--walks", "--seeds", "1..10"))
+        printed = self.lockstep("fuzz", "raft", "--walks", "--seeds", "1..10")
+        self.assertIn("verdict: pass", printed)
+        self.assertIn("recovery was not checked; also run a campaign without --walks", printed)
 
     def test_the_scenarios_of_built_in_walks_are_valid(self):
         """The first seed draws a cluster with its own workload, and the second a script that outlasts the walk."""

@@ -312,6 +312,9 @@ class Campaign {
         result_.checks.waived(rule, "expect.ignore");
       } else if (plan_.budget == Budget::none) {
         result_.checks.waived(rule, "--budget none");
+      } else if (plan_.strategies.only_walks && !protocol.format.definition) {
+        result_.checks.skipped(rule, "walks of a built-in protocol check only safety",
+                               "also run a campaign without --walks");
       } else if (!result_.checks.is_judged(rule)) {
         result_.checks.skipped(rule, "liveness was never required",
                                "check recovers_within and latency in the protocol's fuzzing "
