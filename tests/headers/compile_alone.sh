@@ -4,7 +4,7 @@
 #
 #   tests/headers/compile_alone.sh [--changed] COMPILER ROOM...      from any folder
 #
-# With --changed, only headers that changed since the full tier last passed are compiled.
+# With --changed, only headers that changed since the last clean lint are compiled.
 #
 # A header that its own source or test includes first is left to the build, which has compiled it so;
 # the others are compiled here, two at a time. The SimGrid fabric is left out: this also runs where

@@ -2,7 +2,7 @@
 """Runs clang-format, clang-tidy, flake8, mypy and shellcheck, and prints what they find.
 
   tests/lint/lint.py              look at every file that is not exempt
-  tests/lint/lint.py --changed    look at those of them that changed since the full tier last passed
+  tests/lint/lint.py --changed    look at those of them that changed since the last clean lint
   tests/lint/lint.py FILE…        look at these, exempt or not
   tests/lint/lint.py --list       name the files that are not exempt
   tests/lint/lint.py --self-test  let every tool find a known-bad file
