@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 # The version of the programs, the packages and the results. CONTRIBUTING.md says how to raise it.
-project(lockstep VERSION 0.2.0 LANGUAGES CXX)
+project(lockstep VERSION 0.3.0 LANGUAGES CXX)
 
 option(LOCKSTEP_CORE_ONLY "Build only Lockstep::core, which needs no library" OFF)
 option(LOCKSTEP_SIMGRID "Build the SimGrid fabric" ON)
@@ -24,6 +24,7 @@ set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+include(tools/cmake/compiler_memory.cmake)
 if(SKBUILD AND PROJECT_IS_TOP_LEVEL)
   include(tools/packaging/pip_build.cmake)
 endif()
@@ -41,10 +42,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # g++ 12 sees overlapping copies in plain string concatenation (GCC bug 105651), and uninitialised
   # memory in optionals that hold nothing (GCC bug 80635).
   list(APPEND ours -Wno-restrict -Wno-maybe-uninitialized)
-  # The compiler's garbage collection costs a twentieth of its time. With these values it collects only above 1020 MB,
-  # and then often enough to stay below 1.5 GB.
   if(LOCKSTEP_UNITY)
-    list(APPEND ours --param=ggc-min-heapsize=870400 --param=ggc-min-expand=20)
+    list(APPEND ours ${collector_flags})
   endif()
 endif()
 if(PROJECT_IS_TOP_LEVEL)

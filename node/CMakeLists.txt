@@ -38,7 +38,9 @@ node_library(services FOLDERS services/election services/files services/messages
 node_library(server FOLDERS api auth server services services/agenda store
              LINKS lockstep_node_membership lockstep_node_services lockstep_node_pages lockstep_net_journal EXPAT::EXPAT)
 compile_apart(lockstep_node_server api "/node/api/[^/]*$")
-compile_apart(lockstep_node_server store "/node/store/[^/]*$")
+if(NOT LOCKSTEP_LARGE_UNITS)
+  compile_apart(lockstep_node_server store "/node/store/[^/]*$")
+endif()
 compile_apart(lockstep_node_server agenda "/node/services/agenda/[^/]*$")
 # Every list and watch uses this file of config.
 set_source_files_properties(config/json_bytes.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>

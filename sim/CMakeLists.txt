@@ -111,9 +111,9 @@ foreach(protocol ${protocols})
     set_property(TARGET lockstep_protocol_${protocol} APPEND PROPERTY LOCKSTEP_USES core_${protocol})
   endif()
 endforeach()
-compile_apart(lockstep_protocol_groups world "/protocol[.]cpp$")
-# The largest protocol needs two units and more frequent garbage collection to limit the compiler's memory.
-if(LOCKSTEP_UNITY)
+if(LOCKSTEP_UNITY AND NOT LOCKSTEP_LARGE_UNITS)
+  compile_apart(lockstep_protocol_groups world "/protocol[.]cpp$")
+  # The largest protocol also needs more frequent garbage collection.
   set_source_files_properties(protocols/one_leader/protocol.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
                               COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-expand=8>)
 endif()

@@ -202,16 +202,18 @@ install_packages() {
   cp -- "$root/tools/packages.txt" "$stamp"
 }
 
-# Memory limits the compilers that run at once: about 1.6 GiB each.
-build_jobs() {
-  local cores free
-  cores=$(nproc)
-  free=$(awk '/^MemAvailable:/ { print int($2 / 1650000) }' /proc/meminfo)
-  if [[ -n $free ]] && ((free < cores)); then cores=$((free > 0 ? free : 1)); fi
-  printf '%s\n' "$cores"
-}
+# cached NAME [FOLDER]: a variable of CMake's cache.
+cached() { sed -n "s/^$1:[A-Z]*=//p" "${2:-$root/build}/CMakeCache.txt" 2>/dev/null; }
 
-cached() { sed -n "s/^$1:[A-Z]*=//p" "$root/build/CMakeCache.txt" 2>/dev/null; }
+# build_jobs [FOLDER]: how many compilers the cores and the memory allow (tools/cmake/compiler_memory.cmake).
+build_jobs() {
+  local jobs each free
+  jobs=$(nproc) each=$(cached LOCKSTEP_COMPILER_MIB "${1:-}")
+  if free=$("$root/tools/memory_limit.sh" MemAvailable) && ((free / ${each:=1600} < jobs)); then
+    jobs=$((free > each ? free / each : 1))
+  fi
+  printf '%s\n' "$jobs"
+}
 
 # Whether the user has configured build/ with CMake, successfully and for this checkout.
 is_users_build() {
@@ -245,7 +247,6 @@ build() {
     return
   fi
   local configure=(cmake --fresh -S "$root" -B "$folder" -G Ninja "$@")
-  local make=(ninja -C "$folder" -j "$(build_jobs)" "${targets[@]}")
   # A stamp of another checkout or of other options is as good as none. An empty stamp only marks the folder as ours.
   if [[ ! -e $stamp || $(<"$stamp") != "${configure[*]}" ]]; then
     mkdir -p -- "$folder" && : >"$stamp"
@@ -255,6 +256,7 @@ build() {
     }
     printf '%s' "${configure[*]}" >"$stamp"
   fi
+  local make=(ninja -C "$folder" -j "$(build_jobs "$folder")" "${targets[@]}")
   planned_work=$(work_ahead "$folder" "${targets[@]}")
   run_step ninja "building$where" "build$suffix" "${build_env[@]}" "${make[@]}" || {
     rm -f -- "$root"/build/.packages-*

@@ -34,9 +34,10 @@ if(missing)
                       "following (with the packages of Debian and Ubuntu in parentheses):\n   ${lines}\n")
 endif()
 
-# A compiler needs up to 1.6 GB.
-cmake_host_system_information(RESULT megabytes QUERY TOTAL_PHYSICAL_MEMORY)
-math(EXPR compilers "${megabytes} / 1800")
+if(NOT memory_mib)
+  cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
+endif()
+math(EXPR compilers "${memory_mib} / (${LOCKSTEP_COMPILER_MIB} + 200)")
 if(compilers LESS 1)
   set(compilers 1)
 endif()
