@@ -3,13 +3,18 @@
 
 import concurrent.futures
 import json
+import random
 import ssl
 import subprocess
+import sys
 import urllib.request
 
 from common import ROOT, main
 from served import Served, holds
 from ssh_hosts import wait_until
+
+sys.path.append(str(ROOT / "tests/fuzz"))
+from damaged_values import ROUNDS, damaged  # noqa: E402
 
 TOKEN = "0123456789abcdef"
 WRITE = ("POST", "/v1/requests/write", '{"records": 1}')
@@ -32,6 +37,17 @@ class Port(Served):
             self.assertEqual(self.call(*WRITE, **headers)[0], 403, headers)
         self.assertEqual(self.call(*WRITE, Host="localhost"), (200, holds(1)))
         self.assertEqual((self.metric('requests_total{status="403"}'), self.metric("records_total")), (3, 1))
+
+    def test_damaged_requests_are_answered_or_refused(self):
+        self.start()
+        chance, statuses = random.Random(1), set()
+        for _ in range(20 * ROUNDS):
+            body, _ = damaged('{"text": "a 1", "numbers": [1, 2]}', chance)
+            body = body[:chance.choice([None, chance.randrange(len(body))])]
+            status, reply = self.call("POST", "/v1/requests/echo", body)
+            self.assertIn(status, (200, 400), (body, reply))
+            statuses.add(status)
+        self.assertEqual(statuses, {200, 400})
 
     def test_a_token_over_https(self):
         (self.folder / "token").write_text(TOKEN + "\n")

@@ -68,6 +68,9 @@ def check_large(checks, scratch, program):
     checks.that(int(row["n"]) == 400_000 and math.isclose(float(row["mean"]), 50_000.5) and
                 (float(row["min"]), float(row["max"])) == (1, 100_000) and abs(float(row["p50"]) - 50_000) < 6,
                 "the count, the mean and the extremes stay exact", row)
+    with open(sweep / "latest/samples.csv", "a") as samples:
+        samples.write("0,counts,,,,,,1,4294967295\n" * 1000)
+    refused(checks, call(sweep, "--kind", "ecdf", "--value", "counts"), 65, "too many samples", "do not fit in memory")
     run = made(checks, scratch, program, "run", "--set", "nodes=101", "--set", "network={}",
                "--set", 'workload={"clients": 0}')
     page = json.loads(re.search(r'application/json">(.*?)</script>', (run / "latest/report.html").read_text())[1])

@@ -1,6 +1,7 @@
 """Tables with a row for each operation or sample, from the samples.csv of runs and sweeps."""
 
 import dataclasses
+import os
 from typing import Sequence
 
 import numpy as np
@@ -61,6 +62,10 @@ def read(sources: Sequence[results.Place], column: str, wanted: Sequence[str]) -
     if frame.empty:
         remedy = "set workload.warm_up or workload.window" if column == WINDOW_LATENCY else "draw another column"
         raise NoInput(f"{runs.files[0].path.parent}: has no samples of {column}; {remedy}")
+    # One row can stand for billions of samples, and each needs at least an index and a value.
+    if (count := int(frame[" count"].sum())) * 16 > os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE"):
+        raise BadSpec(f"{runs.files[0].path.parent}: {count} samples do not fit in memory; check the column 'count' "
+                      "of samples.csv, or use fewer runs")
     frame = frame.loc[frame.index.repeat(frame.pop(" count"))].reset_index(drop=True)
     return dataclasses.replace(runs, frame=frame, rows_are="operations" if column in (LATENCY, WINDOW_LATENCY)
                                else "intervals of time" if column == THROUGHPUT else "samples")

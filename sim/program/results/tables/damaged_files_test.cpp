@@ -3,6 +3,7 @@
 //
 // What once went wrong stands among the good ones of its kind, so that it is tried for ever.
 #include <doctest/doctest.h>
+#include <elf.h>
 
 #include <array>
 #include <functional>
@@ -13,12 +14,20 @@
 #include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
 #include "core/wire/log_scan.hpp"
+#include "sim/base/process/programs.hpp"
 #include "sim/check/external/histories_of_others.hpp"
 #include "sim/check/external/judge.hpp"
+#include "sim/hosted/isolation/variable_symbols.hpp"
+#include "sim/hosted/programs/clients/encodings.hpp"
+#include "sim/hosted/programs/clients/http_template.hpp"
+#include "sim/hosted/programs/network/name_server.hpp"
 #include "sim/program/results/tables/csv_text.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/scenario/round_trip_table.hpp"
 #include "sim/scenario/topology/graph_file.hpp"
+#include "sim/world/fabric/platform_config.hpp"
 #include "sim/world/trace/history_reader.hpp"
+#include "sim/world/trace/program_events.hpp"
 
 using namespace lockstep;
 using namespace lockstep::sim;
@@ -54,6 +63,12 @@ bool judges(ModelName model, const std::function<std::vector<HistoryOperation>()
   } catch (const HistoryRefused&) {
     return false;
   }
+}
+
+template <class Read>
+auto read_as_file(std::string_view content, Read read) {
+  const ScratchFile file{std::string(content)};
+  return read("/proc/self/fd/" + std::to_string(file.descriptor()));
 }
 
 }  // namespace
@@ -205,5 +220,96 @@ TEST_CASE("damaged bytes: frames, messages, stored logs, and texts of any encodi
     CHECK(end.offset <= bytes.size());
     (void)text::to_utf8(bytes);
     return decoded || std::holds_alternative<wire::Frame>(read) || records > 0;
+  });
+}
+
+TEST_CASE("damaged tables of round trips") {
+  const Views good{"rtt (ms),a,b\na,1,20\nb,20,1\n", "sep=;\r\n;a;b\r\na;0,5;\r\nb;\"7,5\";1\r\n",
+                   "from\tto\tms\na\tb\t3\nb\tc\t4\na\tc\t5\n",
+                   "| | a | b |\n|---|---|---|\n| a | 1 ms | 2 s |\n| b | - | 3 us |\n"};
+  const Views words{"\n",      ",", ";", "|", "\t", "\"", "-", "e99", "nan", "9223372036854775807",
+                    "\xFF\xFE"};
+  try_damaged(9, good, words, [](std::string_view text) {
+    try {
+      (void)read_round_trip_table("t.csv", text, {}, std::nullopt);
+      return true;
+    } catch (const ScenarioError&) {
+      return false;
+    }
+  });
+}
+
+TEST_CASE("damaged settings of a platform") {
+  const Views good{R"(<?xml version="1.0"?><platform><!-- a --><config>
+<prop id="network/latency-factor" value="2"/><prop id='network/model' value="&#76;V08"/></config>)"};
+  const Views words{"<", ">", "\"", "'", "&#x", "&#99999999999;", "<!--", "<![CDATA[", "e999", "="};
+  try_damaged(10, good, words, [](std::string_view text) {
+    return read_as_file(text, read_platform_config).latency_factor != 1;
+  });
+}
+
+TEST_CASE("damaged replies of a server") {
+  const Document document = Document::from_text("test", R"({"get": {"path": "/{key}",
+      "value": "$.kvs[*].value|base64", "absent": {"json": {"$.kvs": null}}}})");
+  const auto get = programs::read_http_templates(Reader(document), {}).at("get");
+  const Views good{
+      "HTTP/1.0 200 OK\r\n\r\n{\"kvs\": [{\"value\": \"YQ==\"}]}",
+      "HTTP/1.1 100 Continue\n\nHTTP/1.1 307\nLocation: /a\nContent-Length: 2\n\n61",
+      "HTTP/1.1 200\r\nTransfer-Encoding: chunked\r\n\r\n2;x\r\n{}\r\n0\r\nA: 1\r\n\r\n"};
+  const Views words{
+      "\r\n", "\n", ":", "-", "=", "[", "null", "fffffffffffffff", "1844674407370955161", "\xFF"};
+  try_damaged(11, good, words, [&](std::string_view bytes) {
+    const programs::HttpReply reply = programs::parse_http_reply(bytes, true);
+    if (reply.state != programs::HttpReply::State::complete) return false;
+    (void)programs::decode_from("hex", reply.body);
+    return get.redirects(reply) || get.interpret(reply).is_ok();
+  });
+}
+
+TEST_CASE("damaged DNS queries") {
+  using namespace std::string_view_literals;
+  programs::Hosts hosts;
+  hosts.add(NodeId(1));
+  const Views good{"ab\1\0\0\1\0\0\0\0\0\0\2n1\0\0\1\0\1"sv,
+                   "ab\1\0\0\1\0\0\0\0\0\0\2n1\3org\0\0\34\0\1"sv};
+  const Views words{"\0"sv, "\1", "\xC0\x0C", "\x3F", "\xFF"};
+  try_damaged(12, good, words, [&](std::string_view query) {
+    return programs::answer_name_query(hosts, query).has_value();
+  });
+}
+
+TEST_CASE("damaged events of servers in a trace") {
+  const Views good{"@5000000 n1 sync_began - 7 0 data/wal\n@6 c1 connecting n2 1 0 port 1\n"};
+  const Views words{"@",     " ",   "\n", "-", "n0", "4294967295", "9223372036854775807",
+                    "\x1B[", "\xE2"};
+  try_damaged(13, good, words, [](std::string_view text) {
+    TracedStep step;
+    append_program_event(step.news, {.at = {}, .node = NodeId(1), .text = std::string(text)});
+    CHECK(read_program_events({step}).size() == 1);  // a log line cannot forge an event
+    step.news = text;
+    return !read_program_events({step}).empty();
+  });
+}
+
+TEST_CASE("damaged symbol tables") {
+  struct Image {
+    Elf64_Ehdr header;
+    Elf64_Shdr names, symbols;
+    Elf64_Sym variable;
+    char text[24] = ".data\0runtime.m0";
+  } image{};
+  std::copy_n(ELFMAG, SELFMAG, image.header.e_ident);
+  image.header.e_shoff = offsetof(Image, names);
+  image.header.e_shentsize = sizeof(Elf64_Shdr);
+  image.header.e_shnum = 2;
+  image.names.sh_offset = offsetof(Image, text);
+  image.symbols.sh_type = SHT_SYMTAB;
+  image.symbols.sh_offset = offsetof(Image, variable);
+  image.symbols.sh_size = sizeof(Elf64_Sym);
+  image.variable.st_name = 6;
+  image.variable.st_info = STT_OBJECT;
+  const Views good{{reinterpret_cast<const char*>(&image), sizeof image}};
+  try_damaged(14, good, {"\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF"}, [](std::string_view bytes) {
+    return hosted::go_variables(read_as_file(bytes, hosted::variable_symbols)).has_value();
   });
 }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -67,6 +68,11 @@ class SampleGrouper {
       refuse(fmt::format("its columns are not {}; run it again", fmt::join(names_, ", ")));
     read_sample_table(file, [&](const SampleCells& cells, std::size_t) {
       metrics_.insert(cells[sample_column::metric]);
+      if (!cells[sample_column::value].empty()) {
+        const auto count = text::parse_number<std::uint32_t>(cells[sample_column::count]);
+        counts_[cells[sample_column::metric]] += count.value_or(0);  // add() refuses a bad count
+        if (cells[sample_column::in_window] == "1") counts_[measured_latency] += count.value_or(0);
+      }
       if (!cells[sample_column::in_window].empty()) metrics_.insert(measured_latency);
     });
     const SampleCells header = read_sample_table(runs_file, [&](SampleCells cells, std::size_t) {
@@ -82,6 +88,7 @@ class SampleGrouper {
 
   Grouped group(const Wanted& wanted) {
     choose(wanted);
+    check_size();
     read_sample_table(out_.file,
                       [&](SampleCells cells, std::size_t line) { add(std::move(cells), line); });
     count_runs();
@@ -116,6 +123,16 @@ class SampleGrouper {
                            fmt::join(axes_, ", ")));
       by_.push_back(static_cast<std::size_t>(found - names_.cbegin()));
     }
+  }
+
+  // One row can stand for billions of samples. Statistics need each sample, and a sorted copy.
+  void check_size() {
+    std::uint64_t samples = 0;
+    for (const std::string& name : out_.columns) samples += counts_[name];
+    const auto memory = static_cast<std::uint64_t>(sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE));
+    if (samples > memory / (2 * sizeof(double)))
+      refuse(fmt::format(
+          "{} samples do not fit in memory; check the column 'count', or use fewer runs", samples));
   }
 
   void add(SampleCells cells, std::size_t line) {
@@ -184,6 +201,7 @@ class SampleGrouper {
   SampleCells names_;  // the columns of samples.csv, then those of runs.csv
   SampleCells axes_;
   std::set<std::string> metrics_, sampled_;
+  std::map<std::string, std::uint64_t> counts_;  // of samples with a value, by metric
   std::map<std::string, SampleCells> runs_;
   std::vector<std::size_t> by_;
   std::map<SampleCells, std::size_t> places_;
