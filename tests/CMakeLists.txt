@@ -137,6 +137,8 @@ lockstep_test(headers.all full CORES 2 TIMEOUT 2400 RUN headers/compile_alone.sh
 lockstep_test(mutants.apply default RUN mutants/apply.py)
 lockstep_test(entry default RUN entry/entry_test.sh)
 lockstep_test(entry.records default RUN entry/records_test.py)
+lockstep_test(entry.release default RUN entry/release_test.py)
+lockstep_test(entry.memory default RUN entry/memory_test.py)
 lockstep_test(released.structs default RUN released/structs_test.py)
 lockstep_test(released.headers quick RUN released/headers_test.py)
 lockstep_test(outside.refused default RUN outside/refused.py)
@@ -166,6 +168,18 @@ add_dependencies(one_protocol lockstep_sim)
 target_compile_options(one_protocol PRIVATE -O0)
 lockstep_test(released.one_protocol default BUILDS one_protocol RUN one_protocol)
 
+# A scenario of each of the five systems and a Python campaign, with the smallest programs that can run them.
+function(system_test name protocol scenario)
+  lockstep_test(systems.${name} quick BUILDS lockstep-run-${protocol}
+                RUN lockstep-run-${protocol} run scenarios/${scenario}.json --no-write)
+endfunction()
+system_test(store store store/register)
+system_test(calendar groups agenda/all_fall)
+system_test(election advanced_bully advanced_bully/two_votes)
+system_test(messages lamport lamport/partition_and_merge)
+system_test(files flood flood/twenty_searches)
+lockstep_test(python.first_campaign quick BUILDS lockstep-fuzz RUN fuzz/first_campaign.py $<TARGET_FILE:lockstep-fuzz>)
+
 # The simulator from outside: SCRIPT PROGRAM [ARGUMENT...]. These tests keep two cores busy.
 
 function(simulator_test name tier script)
@@ -188,6 +202,7 @@ simulator_test(cli default cli/cli.py)
 lockstep_test(demo default RUN cli/demo_test.py $<TARGET_FILE:lockstep>
               BUILDS lockstep lockstep-run lockstep-run-raft lockstep-run-hosted lockstep-fuzz lockstep-engine)
 simulator_test(fuzz default fuzz/fuzz.py)
+simulator_test(fuzz.damaged_values default fuzz/damaged_values.py)
 simulator_test(fuzz.programs default fuzz/programs_test.py)
 simulator_test(python.fuzz_options default python/fuzz_options_test.py)
 simulator_test(campaigns default python/campaigns_test.py WITH Corpus SeveralFiles Slurm)

@@ -208,7 +208,7 @@ def campaign(workshop, name, protocol, number, flags):
     first = number * CAMPAIGNS_APART + 1
     command = [str(workshop.program(protocol)), "fuzz", protocol, "--seeds",
                f"{first}..{first + flags.seeds - 1}", "--jobs", str(flags.jobs), "--stop-at", "1", "--json",
-               "--out", str(SCRATCH / "found" / name)]
+               "--out", str(SCRATCH / "found" / name), *["--walks"] * flags.walks]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
     if done.returncode not in (0, 1, 2, 3):
         raise SetUpError(f"{name}: fuzz ends with {done.returncode}: {done.stderr.strip()}")
@@ -327,6 +327,7 @@ def main(arguments):
     parser.add_argument("--jobs", type=int, default=2, help="processes (%(default)s)")
     parser.add_argument("--shrink-seconds", type=int, default=60, help="0: findings are not shrunk (%(default)s)")
     parser.add_argument("--out", default=str(ROOT / "results"), help="folder for mutants.md and mutants.json")
+    parser.add_argument("--walks", action="store_true", help="pass --walks to the fuzzer; use it with another --out")
     parser.add_argument("--check", action="store_true", help="only whether every patch is whole and applies")
     try:
         flags = parser.parse_args(arguments)

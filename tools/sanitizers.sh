@@ -33,8 +33,15 @@ sanitized() {
 
 # tests FOLDER PATTERN [CTEST-OPTION…]
 tests() {
-  "${fixed_addresses[@]}" "${build_env[@]}" ctest --test-dir "$root/$1" --output-on-failure -j4 \
-    --no-tests=error -R "^($2)\$" "${@:3}" || status=1
+  local resume=()
+  [[ ! -v _LOCKSTEP_RELEASE ]] || resume=(python3 -B "$root/tools/release_passes.py" "sanitizers/${1#build-}" "$reports")
+  "${fixed_addresses[@]}" "${build_env[@]}" "${resume[@]}" ctest --test-dir "$root/$1" --output-on-failure -j4 \
+    --no-tests=error -R "^($2)\$" "${@:3}"
+  case $? in
+    0) ;;
+    130) exit 130 ;;
+    *) status=1 ;;
+  esac
 }
 
 take_lock

@@ -14,13 +14,17 @@ help() {
   cat <<'TEXT'
 Build and run tests. Options that begin with "-" go to ctest; -N lists the tests without building them.
 
-  ./lockstep test quick         unit tests, properties and golden transcripts
-  ./lockstep test               the quick tier, scenarios, fuzzing, command lines, real nodes, released data and linters
+  ./lockstep test               the short tests: the five systems, the properties, a Python campaign and a real cluster
+  ./lockstep test quick         all unit tests, properties and golden transcripts
+  ./lockstep test default       what CI runs: also scenarios, fuzzing, command lines, clusters, released data and linters
+  ./lockstep test rest          the default tier without the short tests
   ./lockstep test full          the default tier, browsers, plots, the manual's commands and the linters on all files
+  ./lockstep test lint          lint the files that have changed since the last clean lint, and record a clean result
   ./lockstep test SUITE…        the named tests of any tier, for example core.raft, or node for all node.* and node_*
   ./lockstep test browser       the dashboard and the reports in a browser
 
 Slow checks, which belong to no tier
+  ./lockstep test release       all checks that a release needs; resumes after an interruption (see its --help)
   ./lockstep test determinism   check that four different builds compute the same digests
   ./lockstep test sanitizers    check memory, undefined behaviour and threads
   ./lockstep test both_worlds   run scenarios in the simulator and against real nodes, and compare the results
@@ -32,9 +36,10 @@ TEXT
 }
 
 # Reads the command line into `tiers` or `suites` (alternatives of a regular expression), and `options`.
+# Both stay empty for the short tests.
 read_arguments() {
   local word
-  tiers='' suites='' options=() lists=0 selects=0 by_name=0
+  tiers='' suites='' options=() lists=0 selects=0 by_name=0 lints=0
   for word in "$@"; do
     case $word in
       help | -h | --help) help && exit ;;
@@ -44,17 +49,16 @@ read_arguments() {
       -*) options+=("$word") ;;
       quick) tiers+='|quick' ;;
       default) tiers+='|quick|default' ;;
-      full) tiers+='|quick|default|full' ;;
+      rest) tiers+='|rest' ;;
+      lint) suites+='|lint[.]changed|lint[.]self_test|headers[.]changed' lints=1 ;;
+      full) lints=1 tiers+='|quick|default|full' ;;
       browser) suites+='|dashboard|report_page' && build_env+=(NO_SKIP=1) ;;
       *[!A-Za-z0-9_./-]*) unknown_suite "$word" ;;
       *) suites+="|${word//./[.]}" ;;
     esac
   done
   # Where ctest's own options select tests, they select among all of them.
-  if [[ -z $tiers$suites ]]; then
-    tiers='|quick|default'
-    if ((lists || selects)); then tiers+='|full'; fi
-  fi
+  if [[ -z $tiers$suites ]] && ((lists || selects)); then tiers='|quick|default|full'; fi
 }
 
 unknown_suite() {
@@ -64,13 +68,15 @@ unknown_suite() {
 
 # Fills `names`, `targets` and `groups` (of packages) from the list that CMake wrote.
 # A suite is a test's name, or the part of the name before a separator.
+# With a STAGE, it selects that stage of the short tests.
 select_tests() {
-  local name tier builds packages
+  local wanted_stage=${1:-none} name tier builds packages stage
   names=() targets=() groups=()
-  while IFS=: read -r name tier builds packages; do
-    [[ $tier =~ ^(${tiers#|})$ || $name =~ ^(${suites#|})([._/-].*)?$ ]] || continue
+  while IFS=: read -r name tier builds packages stage; do
+    [[ $stage == "$wanted_stage" || $tier =~ ^(${tiers#|})$ || $name =~ ^(${suites#|})([._/-].*)?$ ||
+      ($tiers == *rest* && $tier != full && -z $stage) ]] || continue
     # The full tier checks all files instead.
-    [[ $tiers != *full || $name != *.changed ]] || continue
+    [[ $tiers != *full* || $name != *.changed ]] || continue
     names+=("${name//./[.]}")
     # shellcheck disable=SC2206  # lists of plain words
     targets+=($builds) groups+=($packages)
@@ -91,11 +97,6 @@ set_up_tests() {
 
 records() { "${build_env[@]}" python3 -B "$root/tools/test_records.py" "$@"; }
 
-# Prints the checkout's commit, or nothing if a file differs from it.
-clean_commit() {
-  if [[ -z $(git status --porcelain 2>/dev/null) ]]; then git rev-parse --verify --quiet HEAD 2>/dev/null; fi
-}
-
 # Copies ctest's output, and puts the reasons for skipped tests before its summary.
 with_reasons() {
   local line summary=''
@@ -106,7 +107,47 @@ with_reasons() {
   printf '%s' "$summary"
 }
 
+# Builds and runs the selected tests, and returns ctest's exit code.
+run_tests() {
+  local selection resume=()
+  if ((${#names[@]} == 0)); then
+    complain "no test matches '$words'; ./lockstep test -N lists them"
+    exit 8  # as ctest does
+  fi
+  ((lists)) || set_up_tests
+  rm -f -- "$results"
+  selection=(-R "^($(IFS='|' && printf '%s' "${names[*]}"))\$")
+  if ((by_name)); then selection=(); fi
+  [[ ! -v _LOCKSTEP_RELEASE ]] || resume=(python3 -B "$root/tools/release_passes.py" full '')
+  # Two slots for each core (tools/cmake/tests.cmake), and three more, because no test keeps its cores busy all the time.
+  "${build_env[@]}" "${resume[@]}" ctest --test-dir build --output-on-failure --output-junit "$results" \
+    --test-output-size-passed 65536 -j "$((2 * $(nproc) + 3))" "${selection[@]}" "${options[@]}" | with_reasons
+  return "${PIPESTATUS[0]}"
+}
+
+# The first stage needs only a small build, so its results come early.
+run_short_tests() {
+  local stage
+  for stage in 1 2; do
+    select_tests "$stage"
+    printf 'Short tests, stage %d of 2\n' "$stage"
+    run_tests || exit
+    printf '\n'
+  done
+  awk -F: '$5 == "" { ++left[$2 == "full"] } END {
+    print "The short tests passed. They leave out:"
+    printf "  ./lockstep test rest      %d tests that CI also runs: the simulator, other protocols, unmodified servers,\n", left[0]
+    print  "                            command lines, more clusters, released data and the linters"
+    printf "  ./lockstep test full      %d more tests: browsers, plots and the commands in the manual\n", left[1]
+    print  "  ./lockstep test release   sanitizers, other compilers, planted bugs, the wheel and pip"
+  }' "$root/build/tests.txt"
+}
+
 case ${1:-}:$# in
+  release:*)
+    command -v python3 >/dev/null || set_up_packages python
+    exec python3 -B "$root/tools/release_check.py" "${@:2}"
+    ;;
   determinism:1 | sanitizers:1) exec "$root/tools/$1.sh" ;;
   deploy:*) exec "$root/tools/deploy.sh" "${@:2}" ;;
   both_worlds:1)
@@ -123,29 +164,20 @@ take_lock
 install_packages build
 build "$root/build" build.ninja "${plain_build[@]}"
 release_lock
-select_tests
-if ((${#names[@]} == 0)); then
-  complain "no test matches '$*'; ./lockstep test -N lists them"
-  exit 8  # as ctest does
-fi
-((lists)) || set_up_tests
-
 cd -- "$root" || exit 70
-readonly results=$logs/tests.xml
-rm -f -- "$results"
-# The commit counts as tested only if the tests saw exactly that commit, from their start to their end.
-commit=$(clean_commit)
-selection=(-R "^($(IFS='|' && printf '%s' "${names[*]}"))\$")
-if ((by_name)); then selection=(); fi
-# Two slots for each core (tools/cmake/tests.cmake), and three more, because no test keeps its cores busy all the time.
-"${build_env[@]}" ctest --test-dir build --output-on-failure --output-junit "$results" --test-output-size-passed 65536 \
-  -j "$((2 * $(nproc) + 3))" "${selection[@]}" "${options[@]}" | with_reasons
-status=${PIPESTATUS[0]}
-if ((status == 0)) && [[ $* == full ]]; then
-  if [[ -n $commit && $commit == "$(clean_commit)" ]]; then
-    records passed "$results" "$commit" >&2 || exit 70
-  else
-    complain 'tests/last_full_run.txt is not updated, because the tests saw files that are not committed; see git status'
-  fi
+readonly results=$logs/tests.xml words=$*
+if [[ -z $tiers$suites ]]; then
+  run_short_tests
+  exit
+fi
+
+select_tests
+# A commit counts as linted only if the linters saw exactly that commit, from their start to their end.
+if ((lints)); then commit=$(records commit) || exit 70; fi
+run_tests
+status=$?
+if ((!lists)) && [[ -e $results ]]; then
+  if ((lints)); then records linted "$results" "$commit" >&2 || exit 70; fi
+  if [[ $words == full ]]; then records durations "$results" || exit 70; fi
 fi
 exit "$status"

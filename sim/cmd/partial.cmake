@@ -18,6 +18,7 @@ function(partial_main name)
 endfunction()
 partial_main(lockstep_partial_main cmd/main_partial.cpp cmd/command_needs.cpp)
 partial_main(lockstep_train_main cmd/main_train.cpp)
+partial_main(lockstep_partial_registry)  # for tests, which bring their own main()
 
 function(partial_program name main)
   add_executable(${name} EXCLUDE_FROM_ALL $<TARGET_OBJECTS:${main}>)

@@ -27,7 +27,7 @@ fresh() {
   rm -rf -- "$repo" "$actions" "$stubs"
   mkdir -p "$repo/tools" "$actions" "$stubs"
   cp "$source_root/lockstep" "$repo/"
-  cp "$source_root"/tools/{subcommands.sh,subcommands.txt,setup.sh,test.sh,test_records.py,determinism.sh,browser.sh,sanitizers.sh,packages.txt} "$repo/tools/"
+  cp "$source_root"/tools/{subcommands.sh,subcommands.txt,setup.sh,memory_limit.sh,test.sh,test_records.py,determinism.sh,browser.sh,sanitizers.sh,packages.txt} "$repo/tools/"
   cat >"$stubs/stub" <<'STUB'
 #!/usr/bin/env bash
 tool=${0##*/}
@@ -46,8 +46,8 @@ STUB
     printf "%s\n" "#!/bin/bash" "printf \"<%s>\" \"\$@\"" "[[ \$1 != fail ]] || exit 7" >"$2/$target"
     chmod +x "$2/$target"
   done
-  printf "%s\n" core.raft:quick:core_raft_tests: core.kv:quick:core_kv_tests: tidy.self_test:quick:: \
-    "node:default:lockstepd lockstepctl:" lint.changed:default::lint plots:full:lockstep:plot \
+  printf "%s\n" core.raft:quick:core_raft_tests::1 core.kv:quick:core_kv_tests: tidy.self_test:quick:: \
+    "node:default:lockstepd lockstepctl::2" lint.changed:default::lint plots:full:lockstep:plot \
     dashboard.nodes:full:lockstepd:browser >"$2/tests.txt"
   echo "[1/1] Linking lockstep"'
 }
@@ -138,7 +138,8 @@ for case in demo:lockstep-run-raft node:lockstepd 'ctl status:lockstepctl' list:
   'serve:lockstep-serve' 'bench sim:lockstep' \
   'bench node:lockstep-bench-node lockstepd' \
   'test core.raft:core_raft_tests' 'test tidy:' 'test -N:' 'test quick:core_raft_tests core_kv_tests' \
-  'test:core_raft_tests core_kv_tests lockstepd lockstepctl'; do
+  'test:core_raft_tests lockstepd lockstepctl' 'test rest:core_kv_tests' \
+  'test default:core_raft_tests core_kv_tests lockstepd lockstepctl'; do
   fresh "${case%:*} builds only what it needs"
   # shellcheck disable=SC2086  # several words
   entry ${case%:*}
@@ -172,9 +173,38 @@ ln -sf "$repo/lockstep" "$folder/link"
 program=$folder/link entry list
 is 'stdout' "$(<"$folder/out")" '<list>'
 
-fresh 'test ends with ctest'
-action ctest 'echo "Total Test time (real) = 1 sec"; exit 8'
+fresh 'the short tests run in two stages, and name what they leave out'
 entry test
+is 'exit code' "$code" 0
+is 'the order' "$(grep -oE '(core_raft_tests|lockstepctl|-R .*)$' "$calls" | xargs)" \
+  'core_raft_tests -R ^(core[.]raft)$ lockstepctl -R ^(node)$'
+has out './lockstep test rest      3 tests'
+has out './lockstep test full      2 more tests'
+entry test rest
+has calls '-R ^(core[.]kv|tidy[.]self_test|lint[.]changed)$'
+for failing in raft node; do
+  action ctest "[[ \${*: -1} != *$failing* ]] || exit 8"
+  entry test
+  is 'exit code' "$code" 8
+  lacks out 'passed'
+done
+
+fresh 'the memory limits the number of compilers'
+ln -s stub "$stubs/nproc"
+action nproc 'echo 8'
+entry run
+for case in 4000:1600:2 4000:3600:1 900:1600:1 64000:3600:8; do
+  IFS=: read -r free each jobs <<<"$case"
+  printf '#!/bin/sh\necho %s\n' "$free" >"$repo/tools/memory_limit.sh"
+  echo "LOCKSTEP_COMPILER_MIB:INTERNAL=$each" >"$repo/build/CMakeCache.txt"
+  rm "$repo/build/lockstep-run"
+  entry run
+  has calls "-j $jobs lockstep-run"
+done
+
+fresh 'a tier ends with ctest'
+action ctest 'echo "Total Test time (real) = 1 sec"; exit 8'
+entry test default
 is 'exit code' "$code" 8
 is 'last line' "$(tail -n 1 "$folder/out")" 'Total Test time (real) = 1 sec'
 has calls 'ctest --test-dir build --output-on-failure'
@@ -191,28 +221,36 @@ is 'exit code' "$code" 8
 has err "no test matches 'nothing'"
 action ctest 'echo "<testsuite><testcase name=\"node\"><skipped/><system-out>skipped: no room</system-out></testcase>
   </testsuite>" >"$5"; printf "%s\n" "1/1 Test" "100% tests passed" "Total Test time"'
-entry test
+entry test rest
 is 'stdout' "$(<"$folder/out")" $'1/1 Test\nskipped node: no room\n100% tests passed\nTotal Test time'
 entry test 'a b'
 is 'exit code' "$code" 64
 has err "no suite is named 'a b'"
 
-fresh 'the full tier records a pass, but only of committed files'
+fresh 'a clean lint is recorded, but only of committed files'
 mkdir "$repo/tests"
+for tool in chromium node npm; do ln -s stub "$stubs/$tool"; done
 echo /build/ >"$repo/.gitignore"
 git -C "$repo" init -q && git -C "$repo" add . && git -C "$repo" -c user.name=a -c user.email=a@example.org commit -qm first
-passes='echo "<testsuite><testcase name=\"node\" time=\"2\"/></testsuite>" >"$5"'
-action ctest "$passes; exit 8"
-entry test full
+passes='echo "<testsuite><testcase name=\"lint.all\" time=\"2\"/><testcase name=\"headers.all\" time=\"1\"></testcase>
+  </testsuite>" >"$5"'
+action ctest "$passes; sed -i 's,></testcase>,><failure/></testcase>,' \"\$5\"; exit 8"
+entry test lint
+has err 'lint.txt is not updated'
 action ctest "$passes; touch left_behind"
-entry test full
-has err 'last_full_run.txt is not updated'
-is 'files in tests' "$(ls "$repo/tests")" ''
+entry test lint
+has err 'lint.txt is not updated'
 rm "$repo/left_behind"
 action ctest "$passes"
-entry test full
-is 'exit code' "$code" 0
-is 'record' "$(grep -v '^#' "$repo/tests/last_full_run.txt" | xargs)" "commit $(git -C "$repo" rev-parse HEAD) node 2.0"
+entry test rest
+is 'files in tests' "$(ls "$repo/tests")" ''
+for tier in lint full; do
+  rm -rf "$repo/tests/records"
+  entry test "$tier"
+  is 'exit code' "$code" 0
+  is 'record' "$(grep -v '^#' "$repo/tests/records/lint.txt")" "commit $(git -C "$repo" rev-parse HEAD)"
+done
+is 'durations' "$(grep -v '^#' "$repo/tests/records/durations.txt" | xargs)" 'headers.all 1.0 lint.all 2.0'
 
 fresh 'mutants installs what a build needs and leaves the build to its own script'
 ln -s stub "$stubs/python3"
@@ -332,7 +370,7 @@ CMAKE
   has err 'using your Debug build'
   entry node
   is 'exit code without the target' "$code" 70
-  entry test
+  entry test default
   has calls '-R ^(cli)$'
   cmp -s "$repo/build/CMakeCache.txt" "$folder/cache" || problem 'the configuration has changed'
 

@@ -11,6 +11,7 @@ ENVIRONMENTS = {
     "base": ["sysroot_linux-64=2.28", "bash", "coreutils", "tar"],
     "oldest": ["python=3.10", "pip", "pytest"],
     "newest": ["python>=3.15", "pip", "pytest"],
+    "pip": ["python", "pip", "scikit-build-core>=1.0"],
     "notebook": ["python", "pip", "matplotlib-base", "pandas", "scipy", "nbclient", "ipykernel"]}
 
 

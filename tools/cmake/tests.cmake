@@ -1,12 +1,17 @@
 # How a test is declared. docs/how-to/build_and_test.md explains the tiers.
 
-# The seconds that each test took when the full tier last passed. ctest starts the longest tests first.
-file(STRINGS ${PROJECT_SOURCE_DIR}/tests/last_full_run.txt durations REGEX "^[a-z_.]+ [0-9.]+$")
+# The seconds that each test took. ctest starts the longest tests first.
+file(STRINGS ${PROJECT_SOURCE_DIR}/tests/records/durations.txt durations REGEX "^[a-z_.]+ [0-9.]+$")
 foreach(line ${durations})
   string(REPLACE " " ";" line ${line})
   list(GET line 0 name)
   list(GET line 1 seconds_of_${name})
 endforeach()
+
+# The short tests, which plain `./lockstep test` runs in two stages. None of them may need the whole simulator.
+set(short_tests_1 core.raft core.kv core.advanced_bully core.lamport core.flood)
+set(short_tests_2 core.groups core.agenda properties python.first_campaign node.real
+                  systems.store systems.calendar systems.election systems.messages systems.files)
 
 # lockstep_test(NAME TIER [CORES N | WAITS | ALONE] [TIMEOUT SECONDS] [BUILDS TARGET...] [PACKAGES GROUP...]
 #               RUN COMMAND...)
@@ -35,6 +40,8 @@ function(lockstep_test name tier)
   if(NOT test_TIMEOUT)
     set(test_TIMEOUT 600)
   endif()
+  # The timeout only ends a test that hangs, so it leaves room for a machine that is busy with other work.
+  math(EXPR test_TIMEOUT "3 * ${test_TIMEOUT}")
   if(CMAKE_BUILD_TYPE MATCHES "^(Debug|Sanitized)$")
     math(EXPR test_TIMEOUT "5 * ${test_TIMEOUT}")
   endif()
@@ -51,7 +58,13 @@ function(lockstep_test name tier)
   set_property(GLOBAL APPEND PROPERTY LOCKSTEP_TESTED_TARGETS ${test_BUILDS})
   list(JOIN test_BUILDS " " targets)
   list(JOIN test_PACKAGES " " packages)
-  set_property(GLOBAL APPEND_STRING PROPERTY LOCKSTEP_TESTS "${name}:${tier}:${targets}:${packages}\n")
+  set(stage "")
+  foreach(number 1 2)
+    if(name IN_LIST short_tests_${number})
+      set(stage ${number})
+    endif()
+  endforeach()
+  set_property(GLOBAL APPEND_STRING PROPERTY LOCKSTEP_TESTS "${name}:${tier}:${targets}:${packages}:${stage}\n")
 endfunction()
 
 # Writes the list that tools/test.sh reads, and adds all programs that tests need to the default target. Call it after
