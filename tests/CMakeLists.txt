@@ -66,7 +66,13 @@ unit_tests(sim HEADERS sim_test_headers LINKS lockstep_results SOURCES ${sources
 # The readers of bundles, without the rest of the program.
 target_sources(sim_tests PRIVATE ${PROJECT_SOURCE_DIR}/sim/program/bundle/archive.cpp ${PROJECT_SOURCE_DIR}/sim/program/bundle/contents.cpp)
 compile_together(sim_tests)
-# A unit costs about two seconds before its first test, so small folders share units.
+# A unit costs about six seconds before its first test, so folders share units. The last line that matches a file wins.
+compile_apart(sim_tests sim_check "/sim/check/")
+compile_apart(sim_tests sim_scenario "/sim/(scenario|real)/")
+compile_apart(sim_tests sim_search "/sim/search/")
+compile_apart(sim_tests sim_world_parts "/sim/world/.*/")
+compile_apart(sim_tests sim_protocols "/sim/protocols/")
+compile_apart(sim_tests sim_stores "/sim/protocols/(groups|one_leader|pbft|raft|raft_and_flood|store)/")
 compile_apart(sim_tests sim_program "/sim/(base|program|scenario/topology)/")
 compile_apart(sim_tests sim_hosted "/sim/(check/(isolation|maelstrom)|hosted|search/explore|world/(byzantine|fabric))/")
 compile_apart(sim_tests sim_report "/sim/report/")
@@ -105,10 +111,11 @@ if(LOCKSTEP_NODE)
   foreach(room api auth store services)
     node_tests(node_${room} node/${room} lockstep_node_server)
   endforeach()
-  compile_apart(node_services_tests node_services "/node/services/(agenda|election|files)/")
+  compile_together(ACROSS_FOLDERS node_services_tests)
   node_tests(node_client clients/cpp lockstep_node_client)
   # A disk that fails and loses its power.
   target_sources(node_membership_tests PRIVATE ${PROJECT_SOURCE_DIR}/net/storage/faulty_files_for_tests_test.cpp)
+  compile_together(ACROSS_FOLDERS node_membership_tests)
   node_tests(node_ctl node/cmd/lockstepctl lockstep_net_storage lockstep_node_client lockstep_node_config)
   target_sources(node_ctl_tests PRIVATE ${PROJECT_SOURCE_DIR}/node/cmd/lockstepctl/backup_file.cpp)
   compile_together(node_ctl_tests)

@@ -3,6 +3,9 @@ lockstep_protocol(ledger.cpp certify.cpp mistakes.cpp announce.cpp services.cpp 
                   tiers.cpp
                   polite.cpp)
 target_compile_options(protocol PRIVATE -O0)
+# The other files have namespaces of their own, and can share a unit.
+compile_together(protocol)
+set_source_files_properties(ledger.cpp certify.cpp mistakes.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 set(both protocol-lockstep protocol-lockstep-serve)
 lockstep_test(author default BUILDS protocol-lockstep RUN simulator_test.py ${CMAKE_CURRENT_BINARY_DIR})
