@@ -204,6 +204,15 @@ class Campaigns(Project):
                                      ("import threading", {}), ("os.chdir('/')", {})]:
             self.assertEqual(self.probe(statement, **variables), (report, {"separate"}), statement)
 
+    def test_a_free_threaded_interpreter_does_not_load_the_module(self):
+        """The interpreter only claims to be free-threaded. A real one would crash if it loaded the module."""
+        (self.folder / "site").mkdir()
+        self.write("site/sitecustomize.py", "import sys, sysconfig\nsysconfig.get_config_vars()\nsys.abiflags += 't'\n")
+        statement = "assert False, ('loaded', 'lockstep-python.so' in open('/proc/self/maps').read())"
+        report, places = self.probe(statement, PYTHONPATH=str(self.folder / "site"))
+        self.assertIn("('loaded', False)", json.dumps(report))
+        self.assertEqual(places, {"separate"})
+
     def test_the_worker_starts_the_interpreter_as_its_wrapper_does(self):
         subprocess.run([sys.executable, "-m", "venv", "--without-pip", self.folder / "own"], check=True)
         self.write("wrapper", f'#!/bin/sh\nMARK=set exec {self.folder}/own/bin/python3 -X utf8 "$@"\n')

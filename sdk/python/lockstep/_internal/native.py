@@ -9,6 +9,7 @@ from __future__ import annotations
 import enum
 import importlib.machinery
 import os
+import sys
 from typing import Any
 
 from ..cluster import Notice
@@ -28,6 +29,8 @@ problem = "it was not asked for"  # why there is no module
 
 def load(path: str) -> Any:
     """Raises ImportError. The module's functions payload(), decode() and copy() return None to decline."""
+    if "t" in sys.abiflags:  # a free-threaded interpreter would crash in the attempt
+        raise ImportError("it needs the stable ABI of CPython, which a free-threaded build lacks")
     loader = importlib.machinery.ExtensionFileLoader(_NAME, path)
     loaded: Any = loader.create_module(importlib.machinery.ModuleSpec(_NAME, loader, origin=path))
     if getattr(loaded, "VERSION", None) != VERSION:
