@@ -26,14 +26,14 @@ class Plugin(Project):
         super().setUp()
         self.environment["LOCKSTEP_PROGRAM"] = PROGRAM
 
-    def command(self, *words, code=0, **environment):
-        done = subprocess.run([sys.executable, "-B", *words], cwd=self.folder, env=self.environment | environment,
-                              capture_output=True, text=True)
+    def command(self, *words, code=0, start=".", **environment):
+        done = subprocess.run([sys.executable, "-B", *words], cwd=self.folder / start,
+                              env=self.environment | environment, capture_output=True, text=True)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stdout + done.stderr
 
-    def pytest(self, *words, code=0):
-        return self.command("-m", "pytest", "-p", "lockstep.pytest_plugin", "-q", *words, code=code,
+    def pytest(self, *words, code=0, start="."):
+        return self.command("-m", "pytest", "-p", "lockstep.pytest_plugin", "-q", *words, code=code, start=start,
                             PYTHONPATH=str(ROOT / "sdk/python"))
 
     def test_a_failure_shows_the_shrunk_steps_and_the_report(self):
@@ -53,13 +53,44 @@ class Plugin(Project):
         self.scenario()
         self.write("other.json", '{"protocol": "tcp"}')
         self.assertIn("no tests ran", self.pytest(code=5))
-        self.assertIn("no tests ran", self.pytest("other.json", code=4))
+        self.assertRegex(self.pytest("other.json", code=4), r"ERROR: (not found:|found no collectors for) \S*other.json")
         self.assertIn("no file", self.pytest("-o", "lockstep_scenarios=absent/*.json", code=4))
         self.write("test_slow.py", 'def test_campaign(lockstep_fuzz):\n'
                                    '    lockstep_fuzz("p.py", network__latency="20 ms")\n')
         both = ("s.json", "test_slow.py", "--lockstep-seeds", "1..2")
         self.assertEqual(len(re.findall(r"::(scenario|test_campaign): warning: .*not checked", self.pytest(*both))), 2)
         self.assertIn("2 failed", self.pytest(*both, "--lockstep-strict", code=1))
+        self.scenario(network={"latency": "20 ms"})
+        configured = ("s.json", "-o", "lockstep_protocols=s.json", "--lockstep-seeds", "1..2")
+        self.assertRegex(self.pytest(*configured), r"::campaign: warning: .*not checked")
+        self.assertIn("1 failed", self.pytest(*configured, "--lockstep-strict", code=1))
+
+    def test_a_configured_file_is_collected_or_reported(self):
+        for name in ("p/tests/test_own.py", "p/a.json", "p/build/b.json", "x/c.json", "y/c.json"):
+            (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
+            self.write(name, "def test_own(): ..." if name.endswith(".py") else "{}")
+        (self.folder / "p/broken.json").symlink_to("absent")
+        self.write("p/pytest.ini", "[pytest]\ntestpaths = tests\nlockstep_protocols = a.json\n"
+                                   "lockstep_scenarios = *.json a.json build/*.json ../[xy]/c.json\n")
+        files = ["a.json", "broken.json", "build/b.json", "../x/c.json", "../y/c.json"]
+        for start, words, left_out in [
+                ("p", "", []), ("p", ".", []), ("p", "--ignore=other --ignore-glob=*.txt", []),
+                ("x", "-c ../p/pytest.ini", []), ("p", "--ignore=build", ["build/b.json"]),
+                ("p", "--ignore-glob=a.*", ["a.json"]), ("p", "tests", files), ("p/tests", "", files),
+                ("p", "a.json", files[1:])]:
+            with self.subTest(start=start, words=words):
+                output = self.pytest("--collect-only", *words.split(), start=start)
+                tests = ["a.json::campaign", *(f"{file}::scenario" for file in files)]
+                self.assertCountEqual(re.findall(r"(?m)^\S+\.json::\w+$", output),
+                                      [test for test in tests if test.partition("::")[0] not in left_out])
+                self.assertEqual(", ".join(re.findall(r"not run: (.*) \(", output)), ", ".join(left_out))
+
+    def test_a_file_in_both_settings_is_run_and_fuzzed(self):
+        self.protocol(PROTOCOL % False)
+        self.scenario(expect={"violates": "few peers"})
+        self.write("pytest.ini", "[pytest]\nlockstep_scenarios = s.json\nlockstep_protocols = s.json\n")
+        self.assertRegex(self.pytest("--lockstep-seeds", "1..3", code=1),
+                         r"FAILED s.json::scenario.*\n(.*\n)*1 failed, 1 passed")
 
     def run_workflow(self, code=0):
         return self.command(ROOT / "tests/python/workflow_steps.py", "ring", "--minutes", "10", code=code,

@@ -7,6 +7,7 @@ that are named on the command line. The fixtures `lockstep_run` and `lockstep_fu
 # A project's copy of this package must pass mypy with and without pytest.
 # mypy: allow-subclassing-any, allow-untyped-decorators, no-warn-unused-ignores
 
+import fnmatch
 import json
 import os
 import pathlib
@@ -32,7 +33,9 @@ OPTIONS = {
     "jobs": "number of worker processes of each campaign",
 }
 STRICT_HELP = "fail a scenario or campaign if a declared check was never judged"
-CONFIGURED = pytest.StashKey[dict[pathlib.Path, str]]()  # the setting that names each file
+TESTS = {"lockstep_scenarios": "scenario", "lockstep_protocols": "campaign"}  # the test that each setting asks for
+CONFIGURED = pytest.StashKey[dict[pathlib.Path, list[str]]]()  # the tests of each file that the settings name
+MAX_LISTED_FILES = 10
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -51,15 +54,19 @@ def _settings_folder(config: pytest.Config) -> pathlib.Path:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    files: dict[pathlib.Path, str] = {}
+    files: dict[pathlib.Path, list[str]] = {}
     config.stash[CONFIGURED] = files
     folder = _settings_folder(config)
-    for setting in ("lockstep_scenarios", "lockstep_protocols"):
+    for setting, test in TESTS.items():
         for pattern in config.getini(setting):
-            found = [path for path in sorted(folder.glob(os.path.relpath(folder / pattern, folder))) if path.is_file()]
+            matches = sorted(folder.glob(os.path.relpath(folder / pattern, folder)))
+            found = [path for path in matches if not path.is_dir()]  # a broken link becomes a test that fails
             if not found:
                 raise pytest.UsageError(f"{setting}: no file in {folder} matches '{pattern}'; correct the pattern")
-            files.update((pathlib.Path(os.path.normpath(path)), setting) for path in found)
+            for path in found:
+                tests = files.setdefault(pathlib.Path(os.path.normpath(path)), [])
+                if test not in tests:
+                    tests.append(test)
 
 
 class _Simulator:
@@ -166,8 +173,15 @@ class SimulatorTest(pytest.Item):
 
 class SimulatorFile(pytest.File):
     def collect(self) -> Iterator[SimulatorTest]:
-        is_protocol = self.config.stash[CONFIGURED].get(self.path) == "lockstep_protocols"
-        yield SimulatorTest.from_parent(self, name="campaign" if is_protocol else "scenario")
+        for name in self.config.stash[CONFIGURED].get(self.path, ["scenario"]):
+            yield SimulatorTest.from_parent(self, name=name)
+
+
+def _collector(parent: pytest.Collector, path: pathlib.Path) -> SimulatorFile:
+    """Outside its root folder, pytest would give several files the same ID, so that --deselect drops all of them."""
+    nodeid = os.path.relpath(path, parent.config.rootpath)
+    file: SimulatorFile = SimulatorFile.from_parent(parent, path=path, nodeid=nodeid)
+    return file
 
 
 def _looks_like_scenario(path: pathlib.Path) -> bool:
@@ -178,28 +192,51 @@ def _looks_like_scenario(path: pathlib.Path) -> bool:
 def pytest_collect_file(file_path: pathlib.Path, parent: pytest.Collector) -> SimulatorFile | None:
     if file_path in parent.config.stash[CONFIGURED] or (
             parent.session.isinitpath(file_path) and _looks_like_scenario(file_path)):
-        file: SimulatorFile = SimulatorFile.from_parent(parent, path=file_path)
-        return file
+        return _collector(parent, file_path)
     return None
+
+
+def _absolute(config: pytest.Config, words: list[str] | None) -> list[pathlib.Path]:
+    """The paths in arguments of the command line, which may be IDs of tests."""
+    folder = config.invocation_params.dir
+    return [pathlib.Path(os.path.normpath(folder / word.partition("::")[0])) for word in words or ()]
+
+
+def _is_selected(config: pytest.Config, path: pathlib.Path) -> bool:
+    """Whether the command line covers a configured file. `testpaths` and `norecursedirs` do not apply to such files."""
+    places, home = _absolute(config, config.option.file_or_dir), _settings_folder(config)
+    if path in places:
+        return True
+    ignored, patterns = _absolute(config, config.option.ignore), _absolute(config, config.option.ignore_glob)
+    if any(part in ignored or any(fnmatch.fnmatch(str(part), str(pattern)) for pattern in patterns)
+           for part in (path, *path.parents) if not home.is_relative_to(part)):
+        return False
+    if not places and config.rootpath in config.invocation_params.dir.parents:
+        places = [config.invocation_params.dir]
+    return not places or any(path.is_relative_to(place) or home.is_relative_to(place) for place in places)
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(session: pytest.Session, config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Adds the configured files that lie outside `testpaths`, unless the user has chosen tests by their place."""
-    options = config.option
-    if options.file_or_dir or options.ignore or options.ignore_glob or config.invocation_params.dir != config.rootpath:
-        return
+    """Adds the selected files that pytest's own search has missed."""
     collected = {item.path for item in items if isinstance(item, SimulatorTest)}
     for path in config.stash[CONFIGURED]:
-        if path not in collected:
-            items.extend(session.genitems(SimulatorFile.from_parent(session, path=path)))
+        if path not in collected and _is_selected(config, path):
+            items.extend(session.genitems(_collector(session, path)))
 
 
-def pytest_terminal_summary(terminalreporter: Any) -> None:
+def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> None:
     reports = [report for reports in terminalreporter.stats.values() for report in reports
                if getattr(report, "when", None) == "call"]
     lines = [f"{report.nodeid}: {line}" for report in reports
              for name, line in report.user_properties if name == WARNING]
+    ran = {report.nodeid.partition("::")[0] for report in reports}
+    left_out = [name for path in config.stash[CONFIGURED]
+                if (name := os.path.relpath(path, config.rootpath)) not in ran and not _is_selected(config, path)]
+    if left_out:
+        more = f" and {len(left_out) - MAX_LISTED_FILES} more" if len(left_out) > MAX_LISTED_FILES else ""
+        lines.append(f"not run: {', '.join(left_out[:MAX_LISTED_FILES])}{more} (ignored, or outside the selected "
+                     "paths); name a file on the command line to run it")
     if lines:
         terminalreporter.section("not checked by Lockstep", yellow=True)
         terminalreporter.write_line("\n".join(lines))
