@@ -3,8 +3,9 @@
 import copy
 import random
 import typing
-from typing import Any, Callable, Generic, Iterable, NamedTuple, Sequence, TypeVar
+from typing import Any, Callable, Iterable, NamedTuple, Sequence, TypeVar
 
+from ._internal.added_members import FromScenario, added_method
 from ._internal.copying import copy_of
 from ._internal.encoding import Json, dumps, notice_payload, payload_of, quote
 from ._internal.registry import mark
@@ -79,22 +80,6 @@ class Kind(NamedTuple):
     name: str | None = None
 
 
-class _FromScenario(Generic[_T]):
-    """Unlike a property, this gives way to an attribute of the same name, which an older protocol may have."""
-
-    def __set_name__(self, owner: type, name: str) -> None:
-        self.name = name
-
-    def __get__(self, machine: Any, owner: type) -> _T:
-        later = super(Machine, owner if machine is None else machine)  # a mixin may follow Machine
-        if machine is None or any(self.name in vars(base) for base in owner.__mro__ if base is not Machine):
-            return typing.cast(_T, getattr(later, self.name))
-        return typing.cast(_T, machine._lockstep.session.place(machine, self.name))
-
-    if typing.TYPE_CHECKING:
-        def __set__(self, machine: Any, value: Any) -> None: ...
-
-
 class ServiceDeclaration(typing.Protocol):
     """An instance of Register, KeyValueStore or Service, from `lockstep.services`."""
 
@@ -139,9 +124,9 @@ class Machine:
     random: random.Random
     config: Any
     request_id: str
-    neighbours = _FromScenario[tuple[NodeId, ...]]()
-    region = _FromScenario[str | None]()
-    nearest = _FromScenario[tuple[NodeId, ...]]()
+    neighbours = FromScenario[tuple[NodeId, ...]]()
+    region = FromScenario[str | None]()
+    nearest = FromScenario[tuple[NodeId, ...]]()
 
     roles: Sequence[str] = ()
     fuzzing = Fuzzing()
@@ -167,10 +152,12 @@ class Machine:
         """All other nodes."""
         return [node for node in self.nodes if node != self.id]
 
+    @added_method
     def nodes_of(self, kind: "type[Machine] | str") -> tuple[NodeId, ...]:
         """The nodes of a kind, which is given by its class or its name."""
         return self._lockstep.session.nodes_of(kind)
 
+    @added_method
     def choose(self, options: Iterable[_T]) -> _T:
         """Returns one of the options. A run draws it from the seed, and `lockstep explore` tries every option."""
         listed: Sequence[Any] = options if isinstance(options, range) else tuple(options)
@@ -229,6 +216,7 @@ class Machine:
         """Replies to an earlier request, whose handler saved `self.request_id`."""
         self._lockstep.emit(f'{{"effect":"answer","id":{dumps(request_id)},{payload_of(reply)}}}')
 
+    @added_method
     def reply_when_durable(self, request_id: str, reply: object) -> None:
         """Replies once all records so far are durable."""
         runtime = self._lockstep

@@ -160,6 +160,8 @@ class Review:
     def require_spelt_attributes(self, owner: type) -> None:
         has_role = "role" in self.assigned or hasattr(self.machine, "role")
         for name, value in vars(owner).items():
+            if name == "local_delivery" and name not in self.read and type(value) in (int, float, str, tuple, list):
+                raise TypeError(f"{owner.__name__}.local_delivery would be ignored; set it to True or False")
             meant: list[str] = []
             if value is True and name not in self.read:
                 meant = ["local_delivery", "folders", "connections"]

@@ -56,7 +56,7 @@ def describe(protocol: Protocol) -> Json:
         **_describe_ready_made(protocol.machine),
         **_describe_adapter(protocol),
         "wire_layouts": WireLayouts([*handled, *vars(protocol.module).values()]).by_name,  # replies have no handler
-        "local_delivery": not callable(local := getattr(protocol.machine, "local_delivery", False)) and local,
+        "local_delivery": getattr(protocol.machine, "local_delivery", None) is True,
         "fuzzing": {**fuzzing._asdict(), "never_fail": _spared_nodes(fuzzing.never_fail)},
         "byzantine": protocol.byzantine and protocol.byzantine._asdict(),
     }

@@ -11,6 +11,7 @@ from ..byzantine import Byzantine, ByzantineMachine
 from ..checks import ReadyMadeCheck
 from ..machine import RESERVED_ATTRIBUTES, Machine
 from ..services import Client
+from .added_members import AddedMember
 from .check_lookup import collect_checks, ready_made_checks
 from .encoding import Codec, Json, codec_of
 from .kinds import find_kinds, join_kinds
@@ -70,9 +71,8 @@ class Protocol:
         if purpose in self.checks:
             raise TypeError(f"the @{purpose} '{name}' receives the whole cluster; move it out of the class")
         base = ByzantineMachine if self.byzantine else Machine
-        # Protocols that are older than these members may have handlers of the same names.
-        is_recent = name in ("choose", "nodes_of", "neighbours", "region", "nearest")
-        if purpose and not is_recent and (hasattr(base, name) or name in RESERVED_ATTRIBUTES):
+        if (purpose and (hasattr(base, name) or name in RESERVED_ATTRIBUTES)
+                and not isinstance(inspect.getattr_static(base, name, None), AddedMember)):
             raise TypeError(f"the handler '{name}' hides {base.__name__}.{name}; rename it")
         if purpose == "on_timer":
             self.timers.add(name)
