@@ -112,6 +112,28 @@ def check_any_order(checks, program, expected):
         checks.that(files(newest(folder)) == expected, "they are the bytes of one machine")
 
 
+def check_other_cluster(checks, program):
+    """The default cluster may have another job with the same number."""
+    with scratch() as place:
+        (place / "programs").mkdir()
+        for name, text in (("sbatch", "cat >/dev/null\necho '77;other'"),
+                           ("squeue", "echo 'CLUSTER: other'\necho PENDING"), ("scancel", "true")):
+            (place / "programs" / name).write_text(f'#!/bin/sh\necho "$@" >>{place}/{name}.calls\n{text}\n')
+            (place / "programs" / name).chmod(0o755)
+        _, env = submitted(program, place, place / "out", "--slurm-option=--clusters=other")
+        told = program.run("sweep", place / "out" / NAME, "--status", env=env)
+        checks.that("slurm job 77: 1 PENDING" in told.out, "the cluster's name is no state of a task", told)
+        waiting = program.start("sweep", *SMALL, "--engine", "slurm", "--out", place / "out", env=env)
+        next(line for line in waiting.stdout if line.startswith(b"waiting for slurm job 77,"))
+        waiting.send_signal(signal.SIGINT)
+        checks.equal(answer_of(waiting).code, 130, "Ctrl-C ends the wait")
+        calls = {file.stem: file.read_text().splitlines() for file in place.glob("*.calls")}
+        checks.equal(len(calls["sbatch"]), 1, "the job is found again")
+        checks.that(all({"--clusters=other", "--jobs=77"} <= set(call.split()) for call in calls["squeue"]),
+                    "squeue asks the job's cluster", calls)
+        checks.equal(calls["scancel"], ["--clusters=other 77"], "scancel cancels the job there")
+
+
 def check_damaged(checks, program, expected):
     with scratch() as place:
         folder = place / "out" / NAME
@@ -248,6 +270,7 @@ def main():
     checks.equal(manifest["runs"], RUNS, "its manifest counts the runs")
     check_killed(checks, program)
     check_any_order(checks, program, expected)
+    check_other_cluster(checks, program)
     check_damaged(checks, program, expected)
     check_failed(checks, program)
     check_refused(checks, program)

@@ -32,18 +32,30 @@ std::string kept_job(const fs::path& folder) {
 
 std::string first_line(const std::string& text) { return text.substr(0, text.find('\n')); }
 
+// A job is named as `sbatch --parsable` prints it: "77", or "77;other" on another cluster.
+std::string id_of(const std::string& job) { return job.substr(0, job.find(';')); }
+
+Finished run_on_cluster_of(const std::string& job, std::vector<std::string> words) {
+  if (const auto separator = job.find(';'); separator != std::string::npos)
+    words.insert(words.begin() + 1, "--clusters=" + job.substr(separator + 1));
+  return run_tool(words);
+}
+
 // How many of the job's tasks are in which state; none when it is through. Nothing when the
 // controller does not answer.
 std::optional<std::map<std::string, int>> states_of(const std::string& job) {
-  const Finished said =
-      run_tool({"squeue", "--noheader", "--array", "--format=%T", "--jobs=" + job});
+  const Finished said = run_on_cluster_of(
+      job, {"squeue", "--noheader", "--array", "--format=%T", "--jobs=" + id_of(job)});
   if (said.end != End{})
     return said.err.find("Invalid job id") != std::string::npos
                ? std::optional(std::map<std::string, int>{})
                : std::nullopt;
   std::map<std::string, int> states;
   std::istringstream lines(said.out);
-  for (std::string state; lines >> state;) ++states[state];
+  for (std::string line; std::getline(lines, line);) {
+    // With --clusters, squeue may print the cluster's name in spite of --noheader.
+    if (!line.empty() && !line.starts_with("CLUSTER:")) ++states[line];
+  }
   return states;
 }
 
@@ -64,8 +76,8 @@ std::string submit(const EngineTask& task, const ShardedWork& work) {
   const std::string script =
       "#!/bin/sh\nexec " + work.command(R"("$SLURM_ARRAY_TASK_ID")", task.jobs.value_or(1)) + "\n";
   const Finished said = run_tool(words, script);
-  const std::string job = first_line(said.out).substr(0, said.out.find(';'));
-  if (said.end != End{} || job.empty())
+  const std::string job = first_line(said.out);
+  if (said.end != End{} || id_of(job).empty())
     throw EngineError(
         fmt::format("--engine slurm: sbatch refused: {}; check that slurmctld responds (sinfo), "
                     "and check its MaxArraySize (--shards lowers the number of tasks)",
@@ -106,13 +118,13 @@ EngineAnswer perform_by_slurm(const EngineTask& task, const ShardedWork& work) {
   std::string job = kept_job(work.folder);
   const auto states = job.empty() ? std::nullopt : states_of(job);
   if (!states || states->empty()) job = submit(task, work);
-  if (!task.wait) return {false, "slurm job " + job};
+  if (!task.wait) return {false, "slurm job " + id_of(job)};
   if (task.say)
-    task.say(fmt::format("waiting for slurm job {}, {} shards; Ctrl-C cancels the job{}", job,
-                         task.missing.size(),
+    task.say(fmt::format("waiting for slurm job {}, {} shards; Ctrl-C cancels the job{}",
+                         id_of(job), task.missing.size(),
                          work.resumable ? " (use --no-wait to submit without waiting)" : ""));
   const bool interrupted = interrupted_while_waiting(task, work, job);
-  if (interrupted) (void)run_tool({"scancel", job});
+  if (interrupted) (void)run_on_cluster_of(job, {"scancel", id_of(job)});
   fs::remove(job_file(work.folder));
   return {interrupted, ""};
 }
@@ -121,11 +133,11 @@ std::string slurm_job_text(const SweepShards& shards) {
   const std::string job = kept_job(shards.folder());
   if (job.empty()) return "";
   const auto states = is_in_path("squeue") ? states_of(job) : std::nullopt;
-  if (!states) return fmt::format("slurm job {}: squeue reports no status", job);
+  if (!states) return fmt::format("slurm job {}: squeue reports no status", id_of(job));
   std::string text;
   for (const auto& [state, count] : *states)
     text += fmt::format("{}{} {}", text.empty() ? "" : ", ", count, state);
-  return fmt::format("slurm job {}: {}", job, text.empty() ? "through" : text);
+  return fmt::format("slurm job {}: {}", id_of(job), text.empty() ? "through" : text);
 }
 
 }  // namespace lockstep::sim
