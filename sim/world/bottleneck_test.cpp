@@ -86,7 +86,7 @@ TEST_CASE("in random clusters, doubling the named bottleneck raises the throughp
     CHECK(throughput_with_doubled(title_of(*bottleneck.resource), cluster) >
           1.05 * outcome.figure("window_throughput_per_s"));
   }
-  CHECK(named >= 5);
+  CHECK(named >= 10);
   CHECK(only_listed >= 10);
 }
 
