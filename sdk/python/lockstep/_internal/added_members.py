@@ -30,7 +30,7 @@ class AddedMember(Generic[_T]):
         if machine is not None and hasattr(owner, "__getattr__"):
             own = _forwarded(machine, self.name)
             # Some __getattr__ methods have a default answer for every name.
-            if own is not _ABSENT and type(own) is not type(_forwarded(machine, "no_such_member")):
+            if own is not _ABSENT and own.__class__ is not _forwarded(machine, "no_such_member").__class__:
                 return typing.cast(_T, own)
         return typing.cast(_T, self.value(machine, owner))
 
