@@ -8,10 +8,14 @@ Every exception is in ALLOWED with its reason; one that is no longer needed is a
 """
 
 import os
+import shutil
+import subprocess
 import sys
+import tempfile
 
 sys.dont_write_bytecode = True
 
+from compiled_files import compiled_files  # noqa: E402
 from rules import FILE_RULES, TREE_RULES, name_of  # noqa: E402
 from source import SCRIPT_NAMES, TEXT, Source  # noqa: E402
 
@@ -74,11 +78,26 @@ def without_allowed(found, allowed):
 
 def check_tree():
     sources = read_tree(ROOT)
-    left = without_allowed(findings(sources), ALLOWED)
+    compiled = compiled_files(ROOT)
+    if compiled is None:
+        print("tidy: did not look for compiled files, because git cannot list this tree")
+    advice = "delete it, or list it in .gitignore if a build writes it"
+    left = without_allowed(findings(sources) + [(path, 1, "compiled file", advice) for path in compiled or ()], ALLOWED)
     for path, line, rule, text in left:
         print(f"{path}:{line}: {rule}: {text}".encode("utf-8", "backslashreplace").decode())
     print(f"tidy: {len(sources)} files, {len(left)} findings")
     return 1 if left or not sources else 0
+
+
+def finds_compiled_files():
+    with tempfile.TemporaryDirectory() as root:
+        for name, content in (("added", "\x7fELF"), ("new.txt", "\x7fELF"), ("ignored", "\x7fELF"),
+                              ("script", "#!/bin/sh\n"), (".gitignore", "ignored\n")):
+            with open(os.path.join(root, name), "w") as file:
+                file.write(content)
+        for words in (["init", "-q"], ["add", "added"]):
+            subprocess.run(["git", "-C", root, *words], check=True)
+        return compiled_files(root) == ["added", "new.txt"]
 
 
 def self_test():
@@ -108,6 +127,8 @@ def self_test():
     bad = [("a.hpp", 1, "tab", "")]
     if without_allowed(bad, {("tab", "a.hpp"): ""}) or len(without_allowed([], {("tab", "a"): ""})) != 1:
         failures.append("exceptions: an allowed finding is left, or a stale one is not reported")
+    if shutil.which("git") and not finds_compiled_files():
+        failures.append("compiled file: a program is missed, or a script or an ignored file is reported")
     for failure in failures:
         print(failure)
     print(f"tidy --self-test: {len(rules)} rules, {len(BAD) + len(BAD_TREES)} bad and "

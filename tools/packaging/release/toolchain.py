@@ -68,6 +68,7 @@ class Toolchain:
 
     def __init__(self, work: Path, jobs: int) -> None:
         self.work = work
+        self.scratch = work / "scratch"
         self.jobs = jobs
         self.prefix = work / "toolchain"
         self.simgrid = work / "simgrid"
@@ -90,10 +91,11 @@ class Toolchain:
             "CMAKE_PREFIX_PATH": f"{self.prefix}:{self.simgrid}", "CMAKE_BUILD_PARALLEL_LEVEL": str(self.jobs)}
 
     def run(self, *command: str | Path, cwd: Path | None = None) -> None:
-        run(*command, env=self.environment(), cwd=cwd)
+        """Runs in a scratch folder by default, because SimGrid's build leaves a probe in the current directory."""
+        run(*command, env=self.environment(), cwd=cwd or self.scratch)
 
     def set_up(self) -> None:
-        self.work.mkdir(parents=True, exist_ok=True)
+        self.scratch.mkdir(parents=True, exist_ok=True)
         self.install_packages()
         self.build_simgrid()
 
