@@ -132,6 +132,11 @@ class Release(unittest.TestCase):
                       python steps.py ring""")
         self.assertTrue((self.home / "ring/results/junit.xml").exists())
 
+    def test_the_wheel_has_a_description(self):
+        with zipfile.ZipFile(self.wheel) as wheel:
+            metadata = wheel.read(next(name for name in wheel.namelist() if name.endswith(".dist-info/METADATA")))
+        self.assertIn((ROOT / "tools/packaging/description.md").read_bytes().strip(), metadata)
+
     def test_subcommands(self):
         self.install(roots.old_glibc(OPTIONS.work, "oldest"))
         self.write("debugger.py", OPEN_THE_DEBUGGER)
