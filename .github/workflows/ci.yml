@@ -8,7 +8,8 @@ jobs:
     timeout-minutes: 90
     container:
       image: debian:12
-      options: --init  # tests expect orphaned processes to be reaped
+      # Tests expect orphaned processes to be reaped. The supervisor needs pidfd_getfd, which Docker refuses by default.
+      options: --init --cap-add SYS_PTRACE
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v4

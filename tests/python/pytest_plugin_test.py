@@ -103,6 +103,8 @@ class Plugin(Project):
         self.assertIn("5 passed", self.run_workflow())
         self.assertTrue((self.folder / "ring/results/junit.xml").exists())
         self.assertTrue((self.folder / "ring/corpus/ring.py").exists())
+        workflow = (self.folder / "ring/.github/workflows/lockstep.yml").read_text()
+        self.assertNotRegex(workflow, r"\b(vars|secrets)\.", "a pull request from a fork gets neither")
         install = dict(commands_of(self.folder / "ring"))["Install Lockstep"]
         unset = subprocess.run(["bash", "-ec", install], env={}, capture_output=True, text=True)
         self.assertEqual((unset.returncode, "LOCKSTEP_PACKAGE" in unset.stdout), (1, True))

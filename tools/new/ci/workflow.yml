@@ -22,11 +22,12 @@ jobs:
           python-version: "3.12"
       - name: Install Lockstep
         env:
-          # Lockstep is not on PyPI. Set this repository variable to the URL of a wheel, or to its path in git.
-          LOCKSTEP_PACKAGE: ${{ vars.LOCKSTEP_PACKAGE }}
+          # Lockstep is not on PyPI. Write the URL of a wheel here, or its path in this repository. Do not use a
+          # repository variable, because pull requests from forks do not get those.
+          LOCKSTEP_PACKAGE: ""
         run: |
           if [ -z "$LOCKSTEP_PACKAGE" ]; then
-            echo "::error::Set the repository variable LOCKSTEP_PACKAGE to the URL or path of a lockstep_sim wheel."
+            echo "::error::In .github/workflows/lockstep.yml, set LOCKSTEP_PACKAGE to the URL or path of a wheel."
             exit 1
           fi
           python -m pip install "$LOCKSTEP_PACKAGE"
