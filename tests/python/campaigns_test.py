@@ -181,13 +181,17 @@ class Corpus(Campaigns):
 
     def test_a_finding_is_stored_before_the_campaign_ends(self):
         self.protocol(PROTOCOL % True)
-        with subprocess.Popen([PROGRAM, "fuzz", "p.py", "--seeds", "1..", "--minutes", "10", "--corpus", "c"],
+        # Only runs that pass are stored, so one must pass before the first finding.
+        start = next(f"{seed}.." for seed in range(1, 50)
+                     if self.fuzz(f"{seed}..200", "--stop-at", "1", "--no-write", code=1)["firsts"][0]["seed"] > seed)
+        with subprocess.Popen([PROGRAM, "fuzz", "p.py", "--seeds", start, "--minutes", "10", "--corpus", "c"],
                               cwd=self.folder, env=self.environment, stdout=subprocess.PIPE, text=True) as campaign:
             next(line for line in campaign.stdout if "again:" in line)
             self.assertTrue(self.stored(pattern="*.json"))
             campaign.send_signal(signal.SIGTERM)
             campaign.communicate()
         self.assertEqual(campaign.returncode, 130)
+        self.assertTrue(self.stored(pattern="*.run"))
 
 
 class EngineTests:

@@ -319,12 +319,16 @@ class Capacity(Project):
         rate = self.throughput(f"faults={json.dumps([outage])}", "duration=36 s", "workload.warm_up=33 s")
         self.assertGreater(rate, 290)
 
+    def assert_warns_only_of_missing_reads(self, output: str) -> None:
+        self.assertEqual([line.partition(";")[0] for line in output.splitlines() if "warning" in line],
+                         ["warning: no read succeeded, so linearizability was not checked"])
+
     def test_a_window_with_failed_operations_gets_a_warning(self) -> None:
         def output(*settings: str) -> str:
             words = self.slow_links("duration=12 s", "workload.warm_up=9 s", *settings)
             return self.lockstep("run", *words, "--no-write")
 
-        self.assertNotIn("the measured window", output())
+        self.assert_warns_only_of_missing_reads(output())
         self.assertRegex(output("workload.rate=1000 /s"), r"warning: \d+ of \d+ operations in the measured window")
         self.assertIn("warning: no operation succeeded in the measured window",
                       output("workload.rate=3000 /s", "workload.congestion_control=false"))
@@ -335,7 +339,7 @@ class Capacity(Project):
             words = self.slow_links("duration=12 s", "workload.warm_up=9 s", f"sweep={sweep}")
             return self.lockstep("sweep", *words, "--out", f"out{len(rates)}")
 
-        self.assertNotIn("the measured window", output("10 /s"))
+        self.assert_warns_only_of_missing_reads(output("10 /s"))
         self.assertIn("warning: in 1 of the runs", output("10 /s", "1000 /s"))
 
     def test_other_bottlenecks(self) -> None:
