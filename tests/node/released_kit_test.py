@@ -30,6 +30,8 @@ from streams import Events  # noqa: E402
 RELEASED = pathlib.Path(__file__).resolve().parents[3] / "shared" / "released"  # the programs
 DATA = pathlib.Path(__file__).resolve().parents[1] / "released" / "data"
 SKIPPED = 77
+# These releases changed no format of lockstepd, so they share the clusters, backups and journals of an earlier one.
+SAME_FORMATS = {"44b99f1": "d64806e"}
 # Guarded values are served only by a member that runs an election.
 ELECTION = ["--election.quorum", "majority", "--election.profile", "lan", "--election.keys", "../store/keys",
             "--election.secret", "../store/k1/node-1.secret"]
@@ -217,16 +219,19 @@ def check_backups(build, folder):
 def check_results(build, folder):
     expected = json.loads((folder / "expected.json").read_text())
 
-    def lockstep(*words):
+    def lockstep(*words, codes=(0,)):
         done = subprocess.run([build / "lockstep", *words], cwd=folder, capture_output=True, text=True, timeout=120)
-        check(done.returncode == 0, f"lockstep {' '.join(words)} succeeds", done.stdout[-300:] + done.stderr[-300:])
+        check(done.returncode in codes, f"lockstep {' '.join(words)} exits with one of {codes}",
+              done.stdout[-300:] + done.stderr[-300:])
         return done.stdout
 
     for path, rows in expected["stats"].items():
         statistics = json.loads(lockstep("stats", path, "--json") or "{}")
         check(includes(statistics, rows), f"the statistics of {path} are as released")
-    check(expected["digest_of_run"] in lockstep("replay", expected["run"]), "the run repeats with its digest")
-    lockstep("replay", expected["bundle"])
+    digest = expected.get("digest_of_run") or json.loads(
+        (folder / expected["run"] / "summary.json").read_text())["digest"]
+    check(digest in lockstep("replay", expected["run"]), "the run repeats with its digest")
+    lockstep("replay", expected["bundle"], codes=expected.get("replay_codes", {}).get(expected["bundle"], [0]))
     lockstep("report", expected["run"], expected["sweep"], "-o", "report.html")
     for file, rule in expected.get("violations", {}).items():
         done = subprocess.run([build / "lockstep", "run", file], cwd=folder, capture_output=True, text=True)
@@ -262,10 +267,12 @@ def check_journals(build, folder, release):
 
 
 @contextlib.contextmanager
-def unpacked(archive):
+def unpacked(archive, *folders):
+    """The whole archive, or those of the named folders that it has."""
     with tempfile.TemporaryDirectory(prefix="lockstep-released-") as name:
         with tarfile.open(archive) as packed:
-            packed.extractall(name)
+            packed.extractall(name, (member for member in packed
+                                     if not folders or os.path.normpath(member.name).split("/")[0] in folders))
         yield pathlib.Path(name)
 
 
@@ -285,19 +292,21 @@ def main():
     kits = [archive.parent for archive in sorted(DATA.glob("*/folders.tar.xz"))]
     check(kits, f"there is released data in {DATA}")
     for kit in kits:
-        print(f"{kit.name}: all members of this version", flush=True)
-        check_clusters(build, kit, build / "lockstepd")
-        with unpacked(kit / "folders.tar.xz") as folder:
-            check_backups(build, folder / "backup")
+        with unpacked(kit / "folders.tar.xz", "results") as folder:
             check_results(build, folder / "results")
-            check_journals(build, folder / "journals", kit.name)
+        if kit.name not in SAME_FORMATS:
+            print(f"{kit.name}: all members of this version", flush=True)
+            check_clusters(build, kit, build / "lockstepd")
+            with unpacked(kit / "folders.tar.xz") as folder:
+                check_backups(build, folder / "backup")
+                check_journals(build, folder / "journals", kit.name)
         archive = RELEASED / kit.name / "programs.tar.xz"
         if not archive.exists() or not can_run():
             print(f"skipped: clusters of mixed versions need {archive}")
             continue
         print(f"{kit.name}: one member of that version", flush=True)
         with unpacked(archive) as programs:
-            check_clusters(build, kit, programs / "lockstepd")
+            check_clusters(build, DATA / SAME_FORMATS.get(kit.name, kit.name), programs / "lockstepd")
     return report()
 
 

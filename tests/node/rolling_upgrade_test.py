@@ -5,6 +5,7 @@ The programs lie beside the checkout in ../shared/released; without them the tes
 """
 
 import functools
+import itertools
 import pathlib
 import random
 import sys
@@ -154,17 +155,17 @@ def check_services(build, released, mode):
 
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
-    archives = [RELEASED / release / "programs.tar.xz" for release in ("18bf908", "c045483", "d64806e")]
+    archives = [RELEASED / release / "programs.tar.xz" for release in ("18bf908", "c045483", "d64806e", "44b99f1")]
     if not all(archive.exists() for archive in archives) or not can_run():
         print(f"skipped: no released programs for this machine in {RELEASED}")
         return SKIPPED
-    level_4, level_5, level_6 = archives
+    level_4, level_5, *level_6 = archives
     for one, archive in ((check_sharded, level_4), (check_plain, level_4), (check_five_members, level_5),
-                         (check_same_level, level_6)):
+                         *((check_same_level, archive) for archive in level_6)):
         with unpacked(archive) as released:
             one(build, released)
-    for mode in ("replicated", "multicast"):
-        with unpacked(level_6) as released:
+    for archive, mode in itertools.product(level_6, ("replicated", "multicast")):
+        with unpacked(archive) as released:
             check_services(build, released, mode)
     return report()
 

@@ -10,8 +10,8 @@ import sys
 sys.dont_write_bytecode = True
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / folder) for folder in ("ctl", "node")]
 from cluster import free_ports, until  # noqa: E402
-from node_test import check, report  # noqa: E402
-from released_kit_test import DATA, unpacked  # noqa: E402
+from node_test import ask, check, report  # noqa: E402
+from released_kit_test import DATA, includes, unpacked  # noqa: E402
 
 
 @contextlib.contextmanager
@@ -40,15 +40,36 @@ def check_nodes(program, folder, expected):
                   f"{folder.name}: {request} returns {part}", log.read_text()[-500:])
 
 
+def check_http_nodes(program, folder, expected):
+    size = len(expected["ports"])
+    places = [f"127.0.0.1:{port}" for port in free_ports(2 * size)]
+    members, http = places[:size], places[size:]
+    with contextlib.ExitStack() as stack:
+        for n in range(1, size + 1):
+            stack.enter_context(running([program, "scenario.json", f"--id={n}", f"--members={','.join(members)}",
+                                         f"--http-members={','.join(http)}", f"--data=data-{n}"], folder, f"log-{n}"))
+
+        def reply_to(request, body):
+            """Only the leader answers with 200."""
+            replies = (ask(place, "POST", f"/v1/requests/{request}", json.dumps(body)) for place in http)
+            return next((reply.json() for reply in replies if reply.status == 200), None)
+
+        for request, body, released in expected["answers"]:
+            reply = until(lambda: reply_to(request, body), 300)
+            check(includes(reply, released), f"{folder.name}: {request} {body} returns {released}",
+                  (reply, (folder / "log-1").read_text()[-500:]))
+
+
 def main():
-    tested = False
+    program = pathlib.Path(sys.argv[1]).resolve() / "lockstep-serve"
+    kinds, tested = {"generic": check_nodes, "served": check_http_nodes}, set()
     for archive in sorted(DATA.glob("*/folders.tar.xz")):
-        with unpacked(archive) as folder:
-            for file in folder.glob("generic/expected.json"):
+        with unpacked(archive, *kinds) as folder:
+            for file in folder.glob("*/expected.json"):
                 for name, expected in json.loads(file.read_text()).items():
-                    check_nodes(pathlib.Path(sys.argv[1]).resolve() / "lockstep-serve", file.parent / name, expected)
-                    tested = True
-    check(tested, f"there is data of generic nodes in {DATA}")
+                    kinds[file.parent.name](program, file.parent / name, expected)
+                    tested.add(file.parent.name)
+    check(tested == set(kinds), f"there is data of generic nodes in {DATA}", tested)
     return report()
 
 

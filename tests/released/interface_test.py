@@ -26,6 +26,7 @@ sys.path[:0] = [str(ROOT / folder)
 import go_names  # noqa: E402
 import headers  # noqa: E402
 from cluster import Cluster, Ctl, environment, free_ports, until  # noqa: E402
+from generic_node_test import running  # noqa: E402
 from node_test import ask  # noqa: E402
 from support import Checks  # noqa: E402
 
@@ -39,7 +40,8 @@ NEVER_RELEASED = {
     "flag": "lockstep run --see", "header": "core/none.hpp", "http": "PUT /v1/status",
     "http_parameter": "GET /v1/log ttl", "metric": "lockstep_build_info counter",
     "metric_label": "lockstep_build_info peer", "python": "lockstep_client.Client.put(key) at 1",
-    "go": "Node.ID string", "pip": "lockstep_machine.none",
+    "go": "Node.ID string", "pip": "lockstep_machine.none", "package": "lockstep.fuzz(none)",
+    "serve_http": "GET /none",
     "scenario_file": "scenarios/none.json", "scenario_key": "faults[].cut.none"}
 
 
@@ -171,6 +173,29 @@ class Interface:
         is_packed = any((self.wheel / file).is_file() for file in files)
         return is_packed and (name == module or pydoc.locate(name) or self.python(name))
 
+    def package(self, name):
+        if not name.startswith("pytest "):
+            return self.python(name)
+        option = "--fixtures" if name.startswith("pytest fixture ") else "--help"
+        return re.search(rf"^ *{name.split()[-1]}[ =]", self.pytest_output(option), re.M)
+
+    @functools.cache
+    def pytest_output(self, option):
+        return subprocess.check_output([sys.executable, "-B", "-m", "pytest", "-p", "lockstep.pytest_plugin", option],
+                                       cwd=self.wheel, text=True)
+
+    def serve_http(self, name):
+        peer, http = (f"127.0.0.1:{port}" for port in free_ports(2))
+        with tempfile.TemporaryDirectory(prefix="lockstep-") as scratch:
+            folder = pathlib.Path(scratch)
+            (folder / "idle.py").write_text("from lockstep import Machine\nclass Idle(Machine): ...\n")
+            (folder / "idle.json").write_text(json.dumps(
+                {"format": 1, "title": "Idle", "protocol": "idle.py", "nodes": 1, "duration": "1 s"}))
+            with running([self.build / "lockstep-serve", "idle.json", "--id=1", f"--members={peer}",
+                          f"--http-members={http}", "--data=data"], folder, "log"):
+                ready = until(lambda: ask(http, "GET", "/readyz").status == 200)
+                return ready and ask(http, *name.split()).status == 200
+
     def go(self, name):
         return name not in self.missing_in_go
 
@@ -213,6 +238,8 @@ def main():
     names = sorted({tuple(line.split("\t")) for file in lists for line in source(file).splitlines()})
     can_plot = all(map(importlib.util.find_spec, ("matplotlib", "numpy", "pandas", "scipy")))
     names = [(kind, name) for kind, name in names if can_plot or not name.startswith(NEEDS_PLOT_PACKAGES)]
+    has_pytest = importlib.util.find_spec("pytest")
+    names = [(kind, name) for kind, name in names if has_pytest or not name.startswith("pytest ")]
     has_go = shutil.which("go")
     names = [(kind, name) for kind, name in names if has_go or kind != "go"]
     in_go = [name for kind, name in (*names, *NEVER_RELEASED.items()) if kind == "go"]
@@ -234,9 +261,9 @@ def main():
             checks.that(getattr(interface, kind)(name), f"{kind} {name} was released and must still exist")
         for kind, name in NEVER_RELEASED.items():
             checks.that(not getattr(interface, kind)(name), f"{kind} {name} is reported as missing")
-    if not (can_plot and has_go):
-        print("skipped: the names for plots and Go need packages; ./lockstep test released.interface installs them")
-    return checks.finish() or (0 if can_plot and has_go else 77)
+    if not (can_plot and has_go and has_pytest):
+        print("skipped: names for plots, Go and pytest need packages; ./lockstep test released.interface installs them")
+    return checks.finish() or (0 if can_plot and has_go and has_pytest else 77)
 
 
 if __name__ == "__main__":

@@ -15,7 +15,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 # The projects of 18bf908 have the names of built-in protocols that came later.
 RELEASES = {"18bf908": ["bracha", "pbft"], "c045483": ["my_ring"]}
 # From this release on, the projects are part of the released data.
-KITS = ["d64806e"]
+KITS = ["d64806e", "44b99f1"]
 INITIALISERS = """
 int main() {
   using lockstep::NodeId, lockstep::sim::Treason;
@@ -62,15 +62,21 @@ def check_kit(release, folder, prefix, compiler):
     check_go(folder / "go", lockstep)
     for scenario in ("python/first.json", "register/first.json", "examples/paxos.json", "examples/viewstamped.json"):
         run(lockstep, "run", scenario, cwd=folder)
+    for commands in folder.glob("commands.txt"):
+        for project, *words in map(str.split, commands.read_text().splitlines()):
+            run(lockstep, *words, cwd=folder / project)
+    environment = os.environ | {"LOCKSTEP_PROGRAM": str(lockstep)}
     run(lockstep, "sweep", "compare.json", cwd=folder / "register")
     for project, protocol in (("python", "my_ring.py"), ("register", "register.py")):
         run(lockstep, "fuzz", protocol, "--seeds", "1..3", cwd=folder / project)
         pytest = sys.executable, "-m", "pytest", "-q"
         if project == "python":
-            run(*pytest, cwd=folder / project)  # with the project's copies of the library
-            for copy in (folder / project).glob("lockstep_*.py"):
+            run(*pytest, cwd=folder / project, env=environment)  # with the project's copies of the library
+            for copy in (folder / project).glob("*lockstep_*.py"):
                 copy.unlink()
-        run(*pytest, cwd=folder / project, env=os.environ | {"PYTHONPATH": str(prefix / "share/lockstep/python")})
+            for package in (folder / project).glob("lockstep"):
+                shutil.rmtree(package)
+        run(*pytest, cwd=folder / project, env=environment | {"PYTHONPATH": str(prefix / "share/lockstep/python")})
 
 
 def main():

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """scenarios_test.py PROGRAM: users' copies of released scenario files stay valid and keep their verdict.
 
-The files come from the git history. A scenario that means the same as one which scenarios.all runs is not run again.
+The files come from the git history. A scenario that means the same as a current one is left to scenarios.all, or
+to programs.published.
 """
 
 import json
@@ -17,7 +18,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "cli"))
 
 from support import ROOT, Checks, in_parallel, program_from_arguments, stories  # noqa: E402
 
-RELEASES = {"f885ff7": 106, "18bf908": 217, "c045483": 259, "d64806e": 269}  # with the number of their scenarios
+# With the number of their scenarios.
+RELEASES = {"f885ff7": 106, "18bf908": 217, "c045483": 259, "d64806e": 269, "44b99f1": 292}
 PROSE = ("title", "why", "source")
 STRING_OR_COMMENT = re.compile(r'("(?:\\.|[^"\\])*")|//[^\n]*|/\*.*?\*/', re.S)
 
@@ -83,7 +85,7 @@ def main():
         if not all(unpack(folder.name, folder) for folder in folders):
             print(f"skipped: the git history does not have all of {', '.join(RELEASES)}")
             return 77
-        covered = {meaning(ROOT / story) for story in stories()}
+        covered = {meaning(ROOT / story) for story in stories(with_programs=True)}
         for folder in folders:
             check_release(checks, program, folder, covered)
     check_causality_violation(checks, program)
