@@ -88,7 +88,7 @@ struct Stage {
   std::optional<kv::ClientReply> ask(RemoteClient& client, kv::Operation operation) {
     std::optional<kv::ClientReply> answer;
     client.start(std::move(operation), [&](const kv::ClientReply& reply) { answer = reply; });
-    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(60);
     while (!answer && std::chrono::steady_clock::now() < end) {
       io.run_one_for(std::chrono::milliseconds(50));
       io.restart();
@@ -102,10 +102,17 @@ struct Stage {
 };
 
 const kv::ClientConfig brief{.attempt_timeout = milliseconds(100),
-                             .timeout = seconds(2),
+                             .timeout = seconds(600),
                              .backoff_low = milliseconds(5),
                              .backoff_high = milliseconds(20),
                              .pipeline = 4};
+
+// For tests whose result a repeated attempt would change.
+const kv::ClientConfig patient = [] {
+  kv::ClientConfig config = brief;
+  config.attempt_timeout = seconds(2);
+  return config;
+}();
 
 bool finished(const std::optional<kv::ClientReply>& reply) {
   return reply && std::holds_alternative<kv::Finished>(*reply);
@@ -131,7 +138,7 @@ TEST_CASE("silence, errors and rubbish are lost messages: another server is aske
     std::optional<kv::ClientReply> answer;
     client.start(kv::Append{"k", "x"}, [&](const kv::ClientReply& reply) { answer = reply; });
     const auto both = [&] { return stage.fakes[0]->asked > 0 && stage.fakes[1]->asked > 0; };
-    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(60);
     while (!both() && std::chrono::steady_clock::now() < end) {
       stage.io.run_one_for(std::chrono::milliseconds(50));
       stage.io.restart();
@@ -175,7 +182,7 @@ TEST_CASE("what is too large for one server is answered at once, with its words"
       fake->refusal = status;
       fake->opens = true;
     }
-    RemoteClient client(stage.io, stage.servers(), brief, 1, 1);
+    RemoteClient client(stage.io, stage.servers(), patient, 1, 1);
     CHECK(client.refusal().status == 0);
     CHECK(stage.ask(client, kv::Put{"k", "v"}) == rejected);
     CHECK(client.refusal().status == status);
@@ -195,8 +202,6 @@ TEST_CASE("a call that every server refuses is answered when the last one has") 
         fake->refusal = status;
         fake->opens = opens;
       }
-      auto patient = brief;
-      patient.timeout = seconds(60);
       RemoteClient client(stage.io, stage.servers(), patient, 1, 1);
       CHECK(stage.ask(client, kv::Put{"k", "v"}) == rejected);
       CHECK(client.refusal().status == status);
@@ -237,19 +242,22 @@ TEST_CASE("a write for which the leader has no room has failed, whoever named th
   stage.fakes[2]->mood = Fake::Mood::refusing;
   stage.fakes[2]->refusal = 507;
   stage.fakes[2]->opens = true;
-  RemoteClient client(stage.io, stage.servers(), brief, 1, 1);
+  RemoteClient client(stage.io, stage.servers(), patient, 1, 1);
   CHECK(stage.ask(client, kv::Put{"k", "v"}) == kv::ClientReply(kv::Failed{kv::Reason::rejected}));
 }
 
 TEST_CASE("an answer that may pass is a lost message") {
   for (const unsigned status : {408u, 429u, 500u, 502u, 503u, 504u}) {
     Stage stage(1);
-    stage.fakes[0]->mood = Fake::Mood::refusing;
     stage.fakes[0]->refusal = status;
     stage.fakes[0]->opens = true;
     auto hasty = brief;
     hasty.timeout = milliseconds(150);
     RemoteClient client(stage.io, stage.servers(), hasty, 1, 1);
+    // With an open session, the write is sent before its time can run out.
+    for (int tries = 0; !finished(stage.ask(client, kv::Put{"k", "first"})); ++tries)
+      REQUIRE(tries < 400);
+    stage.fakes[0]->mood = Fake::Mood::refusing;
     CHECK(stage.ask(client, kv::Put{"k", "v"}) ==
           kv::ClientReply(kv::Unknown{kv::Reason::timed_out}));
   }

@@ -90,9 +90,9 @@ StoreError error_of(Act act) {
 
 template <class Holds>
 bool comes_to_hold(Holds holds) {
-  const auto end = Lock::Clock::now() + std::chrono::seconds(10);
+  const auto end = Lock::Clock::now() + std::chrono::seconds(60);
   while (!holds() && Lock::Clock::now() < end)
-    std::this_thread::sleep_for(std::chrono::milliseconds(2));
+    std::this_thread::sleep_for(std::chrono::milliseconds(5));
   return holds();
 }
 
@@ -120,7 +120,7 @@ TEST_CASE("a write whose answer is lost takes effect once, or is said to be unkn
   store.append("k", "x");
   CHECK(store.get("k").value().value == "x");
 
-  RemoteStore hasty(store.servers(), milliseconds(500));
+  RemoteStore hasty(store.servers(), seconds(2));
   hasty.put("k", "");
   cluster.answers_to_lose = 1000;
   CHECK(error_of([&] { hasty.append("k", "x"); }).kind == StoreError::Kind::unknown);
@@ -137,7 +137,7 @@ TEST_CASE("a cluster that refuses the token says so at once") {
 TEST_CASE("a watch tells the end of a lease, and that it is too old" * any_cluster) {
   AnyCluster cluster;
   RemoteStore store(cluster.address());
-  const kv::LeaseId lease = store.grant(seconds(5));
+  const kv::LeaseId lease = store.grant(seconds(600));
   const kv::Revision first = store.put("k", "v", lease);
   CHECK(store.changes({"k"}, first, milliseconds(20)).changes.empty());
   CHECK(store.keep_alive(lease));
@@ -188,8 +188,8 @@ TEST_CASE("a lock has one holder, and the fence of an earlier one opens nothing"
 TEST_CASE("a lock is held while keep-alives are answered and its key is there") {
   LoneStore cluster;
   RemoteStore store(cluster.address());
-  const auto broken = Lock::take(store, "broken", {.ttl = seconds(2)});
-  const auto cut_off = Lock::take(store, "cut-off", {.ttl = seconds(2)});
+  const auto broken = Lock::take(store, "broken", {.ttl = seconds(5)});
+  const auto cut_off = Lock::take(store, "cut-off", {.ttl = seconds(5)});
   const auto at_first = cut_off->until();
   store.erase("locks/broken");
   CHECK(comes_to_hold([&] { return !broken->held(); }));
@@ -197,7 +197,7 @@ TEST_CASE("a lock is held while keep-alives are answered and its key is there") 
   CHECK(comes_to_hold([&] { return cut_off->until() > at_first; }));
 
   cluster.answers_to_lose = 1000;
-  const auto latest = Lock::Clock::now() + std::chrono::seconds(2);
+  const auto latest = Lock::Clock::now() + std::chrono::seconds(5);
   CHECK(comes_to_hold([&] { return !cut_off->held(); }));
   CHECK(cut_off->until() <= latest);
   CHECK(cut_off->trouble().starts_with("it could not be kept alive"));

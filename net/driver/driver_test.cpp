@@ -121,7 +121,7 @@ TEST_CASE("a machine whose clock is ahead is told so, and its timers ring when t
   const Instant set = now();
   CHECK(driver.now() - set >= seconds(1'000'000));
   driver.request(RequestId(1), {"soon"});
-  while (driver.machine().heard.size() == 1 && now() - set < seconds(5))
+  while (driver.machine().heard.size() == 1 && now() - set < seconds(60))
     io.run_one_for(std::chrono::seconds(1));
   CHECK(driver.machine().heard.back() == "fired first");
   CHECK(now() - set >= milliseconds(2));
@@ -140,13 +140,13 @@ TEST_CASE("a timer rings at its time, at once where that is past, not when repla
   };
   driver.request(RequestId(1), {"past"});
   CHECK(rings().empty());  // a later step, even so
-  io.run_one_for(std::chrono::seconds(5));
+  io.run_one_for(std::chrono::seconds(60));
   CHECK(rings() == Lines{"fired second"});
 
   driver.request(RequestId(2), {"later"});
   const Instant set = now();
   driver.request(RequestId(3), {"soon"});
-  while (rings().size() == 1 && now() - set < seconds(5)) io.run_one_for(std::chrono::seconds(1));
+  while (rings().size() == 1 && now() - set < seconds(60)) io.run_one_for(std::chrono::seconds(1));
   CHECK(rings() == Lines{"fired second", "fired first"});
   CHECK(now() - set >= milliseconds(2));
 

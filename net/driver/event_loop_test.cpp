@@ -141,7 +141,7 @@ TEST_CASE("the stand-in does not go away, even at the end of a burst that outlas
     const std::thread::id owner = std::this_thread::get_id();
     std::function<void()> handler = [&] {
       stands_in = true;  // the absence ends while this burst goes on
-      for (int i = 0; i < 100; ++i) std::this_thread::yield();
+      std::this_thread::sleep_for(1ms);
       waits = true;
     };
     EventLoop loop(io, microseconds(100), [&] {

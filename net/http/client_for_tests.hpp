@@ -16,7 +16,7 @@ struct Caller {
                   const std::optional<ClientTrust>& trust = {})
       : client(std::in_place, io, host, port, trust) {}
 
-  void start(HttpCall call, Duration timeout = seconds(10)) {
+  void start(HttpCall call, Duration timeout = seconds(60)) {
     const std::size_t place = results.size();
     results.emplace_back();
     client->call(std::move(call), timeout, [this, place](HttpResult result) {
@@ -26,9 +26,9 @@ struct Caller {
   }
   void wait() {
     io.restart();
-    io.run_for(20s);
+    io.run_for(120s);
   }
-  HttpResult ask(HttpCall call, Duration timeout = seconds(10)) {
+  HttpResult ask(HttpCall call, Duration timeout = seconds(60)) {
     start(std::move(call), timeout);
     wait();
     return results.back();

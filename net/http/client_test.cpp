@@ -74,6 +74,7 @@ TEST_CASE("a server is found by name") {
 TEST_CASE("a call that is not answered in time says so, and its connection is not used again") {
   TestServer server;
   Caller caller(server.port);
+  REQUIRE(caller.ask({}).status == 200);  // the connection is open before the time runs
   const auto result = caller.ask({.target = "/hold"}, milliseconds(50));
   CHECK(result.status == 0);
   CHECK(result.error ==

@@ -232,11 +232,12 @@ class RawClient {
   bool ended_ = false;
 };
 
+// Short enough to wait for, and far longer than a busy machine keeps a thread waiting.
 inline HttpOptions quick_options() {
   HttpOptions options;
-  options.header_time = milliseconds(300);
-  options.body_time = milliseconds(300);
-  options.idle_time = milliseconds(300);
+  options.header_time = seconds(2);
+  options.body_time = seconds(2);
+  options.idle_time = seconds(2);
   return options;
 }
 

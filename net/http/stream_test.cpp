@@ -109,7 +109,7 @@ TEST_CASE("draining closes a WebSocket with what was sent to it") {
   client.say({"\x88\x80\0\0\0\0", 6});
   CHECK(client.closes());
   // This one leaves its own side open, and is not waited for long.
-  CHECK(eventually([&] { return done.load(); }, 5s));
+  CHECK(eventually([&] { return done.load(); }));
 }
 
 TEST_CASE("draining does not wait for a client that leaves a close unanswered") {
@@ -119,7 +119,7 @@ TEST_CASE("draining does not wait for a client that leaves a close unanswered") 
   REQUIRE(server.opened(1));
   std::atomic<bool> done = false;
   server.on_io([&] { server.server->drain([&] { done = true; }); });
-  CHECK(eventually([&] { return done.load(); }, 5s));
+  CHECK(eventually([&] { return done.load(); }));
   CHECK(client.closes());
 }
 

@@ -129,7 +129,7 @@ TEST_CASE_FIXTURE(Papers, "who takes the wrong scheme is told the right one") {
 
 TEST_CASE_FIXTURE(Papers, "rubbish and handshakes that stall close their own connections only") {
   HttpOptions options = https();
-  options.header_time = milliseconds(1000);
+  options.header_time = seconds(3);
   TestServer server(options);
   Caller bystander(server.port, "127.0.0.1", trust);
   CHECK(bystander.ask({}).status == 200);

@@ -73,7 +73,7 @@ TEST_CASE("a delay holds messages for its time and keeps their order") {
 
 TEST_CASE("a shorter delay overtakes a longer one, and a cut loses what is held") {
   LinkedPair pair;
-  pair.fault(1, 2, Direction::out, {false, milliseconds(80), {}, {}});
+  pair.fault(1, 2, Direction::out, {false, seconds(2), {}, {}});
   pair.send(1, 2, "slow");
   pair.fault(1, 2, Direction::out, {false, milliseconds(10), {}, {}});
   pair.send(1, 2, "quick");
@@ -82,8 +82,11 @@ TEST_CASE("a shorter delay overtakes a longer one, and a cut loses what is held"
   CHECK(pair.got[2][1].second == "slow");
   pair.send(1, 2, "held");
   pair.fault(1, 2, Direction::out, cut);
-  const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(40);
-  pair.until([&] { return std::chrono::steady_clock::now() > end; });
+  // Timers fire in order, so the held message is due before this one fires.
+  asio::steady_timer later(pair.io, std::chrono::milliseconds(40));
+  bool has_fired = false;
+  later.async_wait([&](const ErrorCode&) { has_fired = true; });
+  REQUIRE(pair.until([&] { return has_fired; }));
   pair.at(1).faults().clear();
   pair.send(1, 2, "after");
   REQUIRE(pair.until([&] { return pair.arrived() == 3; }));

@@ -20,7 +20,7 @@ struct CertifiedPair : Certificates {
   std::unique_ptr<Members> with(const std::optional<TlsFiles>& second) {
     auto members = std::make_unique<Members>(2, [this, second](TransportOptions& options) {
       options.tls = options.self.id == NodeId(1) ? first : second;
-      options.handshake_time_out = milliseconds(500);
+      if (!second) options.handshake_time_out = seconds(2);
     });
     members->start(1);
     members->start(2);

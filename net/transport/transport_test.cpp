@@ -272,8 +272,7 @@ TEST_CASE("the one who is refused says so as well, and neither floods its log") 
 }
 
 TEST_CASE("who says nothing is closed, and is not in the way of others") {
-  Members members(
-      2, [](TransportOptions& options) { options.handshake_time_out = milliseconds(300); });
+  Members members(2, [](TransportOptions& options) { options.handshake_time_out = seconds(2); });
   members.start(1);
   std::vector<std::unique_ptr<RawPeer>> silent;
   for (int i = 0; i < 80; ++i) {
@@ -284,7 +283,7 @@ TEST_CASE("who says nothing is closed, and is not in the way of others") {
   CHECK(members.connected(2, 1));
   for (const auto& peer : silent) CHECK(peer->rest() == "");
   CHECK(members.logs[1].has("too many wait for a handshake"));
-  CHECK(members.logs[1].has("no handshake within 300 ms"));
+  CHECK(members.logs[1].has("no handshake within " + to_text(seconds(2))));
 }
 
 TEST_CASE("what the receiver does not take for a message ends that connection only") {
@@ -323,8 +322,8 @@ TEST_CASE("a dialled port that answers rubbish, or nothing, is tried again") {
   accept();
   members.start(1);
   REQUIRE(members.until([&] { return accepted >= 5; }));
-  CHECK(members.logs[1].has("no answer within 100 ms"));
-  CHECK(members.logs[1].has("a peer did not answer"));
+  CHECK(members.until([&] { return members.logs[1].has("no answer within 100 ms"); }));
+  CHECK(members.until([&] { return members.logs[1].has("a peer did not answer"); }));
   strange.close();
   members.io.poll();
   members.start(2);

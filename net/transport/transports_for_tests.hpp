@@ -52,7 +52,7 @@ class Members {
     return true;
   }
   bool until(const std::function<bool()>& true_now) {
-    return until(true_now, std::chrono::seconds(10));
+    return until(true_now, std::chrono::seconds(60));
   }
   [[nodiscard]] PeerStatus status(std::uint32_t id, std::uint32_t of) {
     for (const PeerStatus& one : at(id).status()) {

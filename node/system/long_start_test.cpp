@@ -69,8 +69,8 @@ TEST_CASE("a start that waits in vain is given none") {
   const Manager manager;
   Quiet log;
   {
-    const LongStart start(log, milliseconds(50));
-    ::poll(nullptr, 0, 500);  // as for a disk that does not answer
+    const LongStart start(log, milliseconds(250));
+    ::poll(nullptr, 0, 2000);  // as for a disk that does not answer
   }
   int words = 0;
   while (!manager.hear({}).empty()) ++words;

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/resource.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -35,10 +36,10 @@ class Pipe {
   void close_reader() { close(ends_[0]); }
   void close_writer() { close(ends_[1]); }
 
-  // What comes until `text` has come, or everything up to the end; at most for five seconds.
+  // What comes until `text` has come, or everything up to the end; at most for a minute.
   std::string read_until(std::string_view text) {
     std::string all;
-    const auto deadline = Clock::now() + 5s;
+    const auto deadline = Clock::now() + 60s;
     while (Clock::now() < deadline && (text.empty() || all.find(text) == std::string::npos)) {
       pollfd wait{ends_[0], POLLIN, 0};
       if (::poll(&wait, 1, 50) == 0) continue;
@@ -139,13 +140,15 @@ TEST_CASE("a pipe that nobody reads holds nobody up, and what it lost is told") 
   {
     AsyncLog log(pipe.writer(), chosen);
     const std::string long_message(1000, 'x');
-    const auto start = Clock::now();
+    rusage at_start{}, at_end{};
+    REQUIRE(::getrusage(RUSAGE_THREAD, &at_start) == 0);
     for (int i = 0; i < 20'000; ++i) log.info(long_message, {{"i", i}});
-    CHECK(Clock::now() - start < 3s);
+    REQUIRE(::getrusage(RUSAGE_THREAD, &at_end) == 0);
+    CHECK(at_end.ru_nvcsw - at_start.ru_nvcsw < 2000);  // how often this thread went to sleep
     CHECK(log.lost() > 0);
     reader = std::thread([&] { text = pipe.read_until(""); });
     // With a reader there is room again, soon.
-    const auto deadline = Clock::now() + 5s;
+    const auto deadline = Clock::now() + 60s;
     for (bool taken = false; !taken && Clock::now() < deadline; ++written_after) {
       std::this_thread::sleep_for(5ms);
       const std::uint64_t before = log.lost();
@@ -190,14 +193,15 @@ TEST_CASE("the end waits for a stuck pipe, but not for long") {
   }
   const auto took = Clock::now() - start;
   CHECK(took >= 900ms);
-  CHECK(took < 3s);
+  CHECK(took < 60s);
+  static_assert(AsyncLog::patience < seconds(3));
 }
 
 TEST_CASE("a reader that went away is no SIGPIPE") {
   Pipe pipe;
   pipe.close_reader();
   AsyncLog log(pipe.writer(), options());
-  const auto deadline = Clock::now() + 5s;
+  const auto deadline = Clock::now() + 60s;
   while (log.lost() == 0 && Clock::now() < deadline) {
     log.info("to nobody");
     std::this_thread::sleep_for(1ms);

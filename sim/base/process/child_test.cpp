@@ -75,10 +75,10 @@ TEST_CASE("a child ends with the process that started it") {
   const File file;
   Child parent([&] {
     const Child child(shell(file, "echo $$; exec sleep 600"));
-    if (within(10, [&] { return !file.line().empty(); })) ::kill(getpid(), SIGKILL);
+    if (within(60, [&] { return !file.line().empty(); })) ::kill(getpid(), SIGKILL);
   });
   REQUIRE(parent.wait() == End{0, SIGKILL});
-  CHECK(within(10, [&] { return is_gone(file.line()); }));
+  CHECK(within(60, [&] { return is_gone(file.line()); }));
 }
 
 TEST_CASE("a program that is not there is an error that names it") {
@@ -116,7 +116,7 @@ TEST_CASE("a tool that is not needed any more is asked to end") {
     const std::string script = "trap 'echo tidied > " + shell_word(file.path) +
                                "; exit' TERM; echo up; while :; do :; done";
     const Child tool({"sh", "-c", script}, {.out = none.descriptor()});
-    REQUIRE(within(10, [&] { return none.content() == "up\n"; }));
+    REQUIRE(within(60, [&] { return none.content() == "up\n"; }));
   }
   CHECK(file.line() == "tidied");
 }

@@ -181,10 +181,11 @@ TEST_CASE("a search that a living node does not answer is told") {
       log);
   Clock clock(io);
   clock.start();
-  const Program sleeper{"/bin/sleep", {"60"}, {}, folder.path() + "/log"};
+  const Program sleeper{"/bin/sleep", {"600"}, {}, folder.path() + "/log"};
   NodeProcess node(clock, {0, server.port(), "token", sleeper}, protocol);
   const auto run_until = [&](const std::function<bool()>& done) {
-    for (int i = 0; i < 1000 && !done(); ++i) io.run_one_for(std::chrono::milliseconds(10));
+    const Instant end = clock.now() + seconds(60);
+    while (!done() && clock.now() < end) io.run_one_for(std::chrono::milliseconds(10));
     return done();
   };
   node.launch([] {});

@@ -202,25 +202,28 @@ TEST_CASE("a reader sees a whole trail at every moment of writing") {
   const auto events = events_for_tests(3000);
   AuditDatabase database(folder.file(), test_owner);
   std::atomic<bool> done{false};
-  std::uint64_t looked = 0;
+  std::atomic<std::uint64_t> looked{0};
   std::uint64_t latest = 0;
   std::string wrong;
   std::thread reader([&] {
     AuditReader audit(folder.file());
-    while (!done && wrong.empty()) {
+    while (!done) {
       const AuditVerdict verdict = audit.verify(std::nullopt);
-      wrong = verdict.sentence;
+      if (wrong.empty()) wrong = verdict.sentence;
       if (verdict.last.value() < latest) wrong = "the trail became shorter";
       latest = verdict.last.value();
       ++looked;
+      looked.notify_one();
     }
   });
-  for (std::size_t at = 0; at < events.size(); at += 3)
+  for (std::size_t at = 0; at < events.size(); at += 3) {
     database.append(std::span(events).subspan(at, 3));
+    if (at % 600 == 0) looked.wait(looked.load());
+  }
   done = true;
   reader.join();
   CHECK(wrong == "");
-  CHECK(looked > 3);
+  CHECK(looked.load() > 3);
   CHECK(AuditReader(folder.file()).verify(std::nullopt).last == audit::Sequence(3000));
 }
 

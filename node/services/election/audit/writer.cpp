@@ -139,7 +139,8 @@ AuditWriter::~AuditWriter() {
     std::unique_lock lock(work_->mutex);
     work_->stopping = true;
     work_->some.notify_one();
-    (void)work_->ended.wait_for(lock, as_chrono(patience), [&] { return work_->done; });
+    (void)work_->ended.wait_for(lock, as_chrono(work_->options.patience),
+                                [&] { return work_->done; });
   }
   const std::lock_guard quiet(work_->telling);
   work_->tell = nullptr;

@@ -33,6 +33,7 @@ class AuditWriter {
   struct Options {
     std::size_t most_events = 8192;  // in the queue
     Duration retry = seconds(1);     // of a write that failed
+    Duration patience = seconds(1);  // of the destructor
   };
   struct Status {
     audit::Sequence written;     // the last event in the file
@@ -67,8 +68,6 @@ class AuditWriter {
   // The events up to this one are in the files that are at the database's path right now.
   [[nodiscard]] bool holds(audit::Sequence event) const;
   [[nodiscard]] Status status() const;
-
-  static constexpr Duration patience = seconds(1);
 
  private:
   struct Work;

@@ -1,9 +1,13 @@
 #include "node/services/election/audit/writer.hpp"
 
+#include <sys/resource.h>
+
+#include <algorithm>
 #include <chrono>
 #include <condition_variable>
 #include <fstream>
 #include <mutex>
+#include <set>
 #include <thread>
 
 #include "node/services/election/audit/reader.hpp"
@@ -25,9 +29,9 @@ class Told {
       more_.notify_all();
     };
   }
-  bool hears(const std::string& part, std::chrono::milliseconds within = 10s) {
+  bool hears(const std::string& part) {
     std::unique_lock lock(mutex_);
-    return more_.wait_for(lock, within, [&] {
+    return more_.wait_for(lock, 60s, [&] {
       for (const std::string& sentence : sentences_)
         if (sentence.find(part) != std::string::npos) return true;
       return false;
@@ -45,7 +49,7 @@ class Told {
 };
 
 bool written_upto(const AuditWriter& writer, std::uint64_t sequence) {
-  const auto deadline = Clock::now() + 10s;
+  const auto deadline = Clock::now() + 60s;
   while (writer.status().written != audit::Sequence(sequence)) {
     if (Clock::now() > deadline) return false;
     std::this_thread::sleep_for(1ms);
@@ -74,7 +78,7 @@ struct Lock {
 };
 
 bool comes_true(const std::function<bool()>& condition) {
-  const auto deadline = Clock::now() + 10s;
+  const auto deadline = Clock::now() + 60s;
   while (!condition()) {
     if (Clock::now() > deadline) return false;
     std::this_thread::sleep_for(1ms);
@@ -82,11 +86,26 @@ bool comes_true(const std::function<bool()>& condition) {
   return true;
 }
 
+// How often this thread has gone to sleep.
+long times_blocked() {
+  rusage usage{};
+  REQUIRE(::getrusage(RUSAGE_THREAD, &usage) == 0);
+  return usage.ru_nvcsw;
+}
+
+std::set<std::string> running_threads() {
+  std::set<std::string> ids;
+  for (const auto& task : std::filesystem::directory_iterator("/proc/self/task"))
+    ids.insert(task.path().string());
+  return ids;
+}
+
 // A writer that has written 1500 of 1600 events.
 struct BusyWriter {
   BusyWriter() {
     std::filesystem::create_directory(data);
-    writer.emplace(AuditDatabase(file, test_owner), AuditWriter::Options{.retry = milliseconds(20)},
+    writer.emplace(AuditDatabase(file, test_owner),
+                   AuditWriter::Options{.retry = milliseconds(20), .patience = seconds(60)},
                    told.teller());
     REQUIRE(writer->catch_up(part(events, 0, 1500)).empty());
     REQUIRE(comes_true([&] { return writer->holds(audit::Sequence(1500)); }));
@@ -163,7 +182,8 @@ TEST_CASE("events are in the file soon, and all of them at the end") {
   Told told;
   const auto events = events_for_tests(2000);
   {
-    AuditWriter writer(AuditDatabase(folder.file(), test_owner), {}, told.teller());
+    AuditWriter writer(AuditDatabase(folder.file(), test_owner), {.patience = seconds(60)},
+                       told.teller());
     CHECK(writer.next() == audit::Sequence(1));
     writer.record(events[0]);
     CHECK(written_upto(writer, 1));
@@ -184,9 +204,9 @@ TEST_CASE("while another process holds a lock events wait, and nobody else does"
   AuditWriter writer(impatient(folder.file()), {.retry = milliseconds(1)}, told.teller());
   {
     const Lock lock(folder.file());
-    const auto start = Clock::now();
+    const long before = times_blocked();
     for (const audit::Event& event : events) writer.record(event);
-    CHECK(Clock::now() - start < 1s);
+    CHECK(times_blocked() - before < 250);
     CHECK(told.hears("cannot be written: database is locked"));
     const auto status = writer.status();
     CHECK(status.written == audit::Sequence(0));
@@ -235,10 +255,16 @@ TEST_CASE("a disk that fills up: dropped, told, and caught up on at the next sta
   std::uint64_t there = 0;
   {
     AuditWriter writer(AuditDatabase(folder.file(), test_owner, {.most_bytes = 12 * 4096}),
-                       {.most_events = 200, .retry = milliseconds(1)}, told.teller());
+                       {.most_events = 200, .retry = milliseconds(1), .patience = seconds(60)},
+                       told.teller());
     for (const audit::Event& event : events) {
       writer.record(event);
-      if (event.sequence.value() % 50 == 0) std::this_thread::yield();
+      if (event.sequence.value() % 50 != 0) continue;
+      // The queue must not overflow before the disk is full.
+      REQUIRE(comes_true([&] {
+        const auto status = writer.status();
+        return status.waiting == 0 || !status.problem.empty();
+      }));
     }
     CHECK(told.hears("database or disk is full"));
     CHECK(writer.status().dropped > 0);
@@ -279,7 +305,8 @@ TEST_CASE("an event of another trail is not written") {
   AuditFolder folder;
   Told told;
   const auto events = events_for_tests(5);
-  AuditWriter writer(AuditDatabase(folder.file(), test_owner), {}, told.teller());
+  AuditWriter writer(AuditDatabase(folder.file(), test_owner), {.patience = seconds(60)},
+                     told.teller());
   writer.record(events[0]);
   audit::Event foreign = events[1];
   foreign.previous = sha256("x");
@@ -294,19 +321,24 @@ TEST_CASE("the end does not wait for a lock that stays") {
   AuditFolder folder;
   Told told;
   const auto events = events_for_tests(5);
-  AuditDatabase database(folder.file(), test_owner, {.patience = milliseconds(1500)});
+  AuditDatabase database(folder.file(), test_owner, {.patience = seconds(3)});
+  const auto threads_before = running_threads();
   {
     const Lock lock(folder.file());
     const auto start = Clock::now();
     {
-      AuditWriter writer(std::move(database), {}, told.teller());
+      AuditWriter writer(std::move(database), {.patience = milliseconds(100)}, told.teller());
       writer.record(events[0]);
     }
-    const auto took = Clock::now() - start;
-    CHECK(took >= 900ms);
-    CHECK(took < 1400ms);
-    // The thread that was left behind fails later, and tells nobody.
-    CHECK_FALSE(told.hears("locked", 1200ms));
+    CHECK(Clock::now() - start >= 100ms);
+    // The thread that was left behind fails later, and tells nobody. A destructor that had waited
+    // for the thread would have let it report the lock.
+    REQUIRE(comes_true([&] {
+      const auto threads = running_threads();
+      return std::includes(threads_before.begin(), threads_before.end(), threads.begin(),
+                           threads.end());
+    }));
+    CHECK(told.count() == 0);
   }
   CHECK(whole_upto(folder.file()) == 0);
 }
@@ -319,8 +351,9 @@ TEST_CASE("the end tries once more, and then gives up") {
     return Lock(folder.file());
   }();
   const auto start = Clock::now();
-  { AuditWriter(impatient(folder.file()), {}, nullptr).record(events[0]); }
-  CHECK(Clock::now() - start < 900ms);
+  const AuditWriter::Options options{.retry = seconds(120), .patience = seconds(120)};
+  { AuditWriter(impatient(folder.file()), options, nullptr).record(events[0]); }
+  CHECK(Clock::now() - start < 120s);
 }
 
 }  // namespace

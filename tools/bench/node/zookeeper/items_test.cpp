@@ -57,7 +57,7 @@ struct Shelf {
 
 ItemTraffic in_twos(unsigned connections, unsigned items) {
   return {.connections = connections,
-          .length = milliseconds(100),
+          .length = seconds(1),
           .items = items,
           .at_once = 2,
           .value_bytes = 8};

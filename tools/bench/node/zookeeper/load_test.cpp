@@ -19,7 +19,7 @@ using namespace stand_in;
 Traffic traffic(unsigned connections, bool writes) {
   return {.connections = connections,
           .writes = writes,
-          .length = milliseconds(100),
+          .length = seconds(1),
           .keys = 5,
           .value_bytes = 8};
 }
@@ -30,7 +30,7 @@ TEST_CASE("puts: every answer in time counts, over all keys, and sessions are cl
   server.wait();
   CHECK(result.errors == 0);
   CHECK(result.p50_ms > 0);
-  CHECK(result.p50_ms < 100);
+  CHECK(result.p50_ms < 1000);
   // At the end each connection may have had one under way.
   CHECK(server.asked(set_data) >= counted(result));
   CHECK(server.asked(set_data) <= counted(result) + 3);

@@ -1,6 +1,7 @@
 // A server that stands in for ZooKeeper in tests. It shares no code with wire.cpp.
 #pragma once
 
+#include <chrono>
 #include <cmath>
 #include <deque>
 #include <functional>
@@ -116,6 +117,7 @@ class StandIn {
     write(socket, framed("\0\0\0\0"s + timeout_ + std::string(8, '\1') + "\0\0\0\0"s));
     for (;;) {
       const std::string body = read_frame(socket);
+      std::this_thread::sleep_for(std::chrono::milliseconds(1));  // a load need not fill a core
       Asked asked{body.substr(0, 4), body.size() > 12 ? body.substr(12) : "", body.at(7),
                   body.substr(8)};
       if (!asked.path.empty()) asked.path.resize(static_cast<unsigned char>(body.at(11)));
@@ -151,9 +153,9 @@ class StandIn {
   std::thread accepting_;
 };
 
-// Of a load of 100 ms.
+// Of a load of one second.
 inline std::size_t counted(const LoadResult& result) {
-  return static_cast<std::size_t>(std::lround(result.per_s * 0.1));
+  return static_cast<std::size_t>(std::lround(result.per_s));
 }
 
 inline std::string what_is_thrown(const std::function<void()>& call) {

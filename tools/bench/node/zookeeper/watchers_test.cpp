@@ -28,10 +28,10 @@ struct Watched {
           return well_done(asked, 0);
         }) {}
 
-  LoadResult run(Duration patience = seconds(10)) {
+  LoadResult run(Duration patience = seconds(60)) {
     const LoadResult result = run_watches(server.port(), {.watchers = 3,
                                                           .window = 2,
-                                                          .length = milliseconds(100),
+                                                          .length = seconds(1),
                                                           .keys = 2,
                                                           .value_bytes = 8,
                                                           .patience = patience,
@@ -73,7 +73,7 @@ TEST_CASE("watches: an event of another child than the others heard of is an err
 TEST_CASE("watches: no write follows one that a watcher lacks, and that is told of") {
   Watched watched([](const std::string&) { return ""; });
   CHECK(what_is_thrown([&] {
-          (void)watched.run(milliseconds(500));
+          (void)watched.run(seconds(2));
         }).starts_with("watchers of zookeeper: 0 of 2 changes reached all watchers;"));
 }
 
