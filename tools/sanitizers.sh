@@ -4,8 +4,9 @@
 #   address, undefined   the unit tests of every room, with a million damaged frames, a million
 #                        mutated requests and 20 000 damaged files of each kind that is read; real
 #                        nodes from outside: a plain cluster, one with groups, the agenda and the generic
-#                        node; the exhaustive search
-#   thread               the unit tests of what has threads, the same nodes, the search and a run on SimGrid
+#                        node; the exhaustive search, the supervisor, campaigns and the checkers of histories
+#   thread               the unit tests of what has threads, the same nodes, the search, the supervisor
+#                        and a run on SimGrid
 #
 # A report of a sanitizer is kept in build/log and printed; so is a test that fails. Exit code 1 then.
 # Called by `./lockstep test sanitizers`.
@@ -18,8 +19,9 @@ source "$root/tools/setup.sh"
 
 readonly frames=${LOCKSTEP_FUZZ_FRAMES:-1000000}
 readonly texts=${LOCKSTEP_FUZZ_TEXTS:-20000}
-readonly from_outside='ctl|node|node[.](addresses|abuse|limits|http|groups|journal|leases.*|watches.*|backup|reshape)|agenda[.](api|caldav|failover|occurrences)'
-readonly hosted='explore|author[.]signatures'
+readonly from_outside='ctl|node|node[.](addresses|abuse|limits|http|groups|journal|leases|leases.sharded|watches|watches.sharded|backup|reshape|downloads|health|messages|slow_link)|agenda[.](api|caldav|failover|occurrences)'
+readonly hosted='explore|author[.]signatures|serve[.]http|serve[.]python|programs[.](run|clients|disk|network|kernel|machine)'
+readonly simulated='campaigns|setups|verdicts|explore[.]cycles|programs[.]released|released[.]commands|fuzz[.](programs|damaged_values)|maelstrom[.]supervisor|python[.](consistency|guided|limits|service|shared_state)'
 readonly fuzzed='net_http|net_transport'
 readonly alone='core[.].*|sim|net_driver|net_journal|net_storage|node_.*|processes'
 readonly threaded='net_driver|net_http|net_storage|net_transport|node_config|node_telemetry|node_client'
@@ -65,7 +67,7 @@ if setarch "$(uname -m)" -R true 2>/dev/null; then fixed_addresses=(setarch "$(u
 
 LOCKSTEP_FUZZ_FRAMES=$texts tests build-asan "$alone"
 LOCKSTEP_FUZZ_FRAMES=$frames tests build-asan "$fuzzed" --timeout 7200
-tests build-asan "$from_outside|$hosted"
+LOCKSTEP_FUZZ_FILES=${LOCKSTEP_FUZZ_FILES:-100} tests build-asan "$from_outside|$hosted|$simulated"
 tests build-tsan "$threaded|fabric[.]ping"
 tests build-tsan "$from_outside|$hosted"
 

@@ -53,7 +53,7 @@ def all_steps():
 
 def main():
     if not sys.argv[1:] and not (ROOT / "build/lockstepd").exists():
-        print("skipped: ./lockstep has not built its programs here; ./lockstep test does")
+        print("skipped: ./lockstep has not built its programs here; ./lockstep test outside does")
         return 77
     as_root = [] if os.geteuid() == 0 else ["--user", "--map-root-user"]
     if subprocess.run(["unshare", *as_root, "--mount", "--net", "true"]).returncode != 0:
