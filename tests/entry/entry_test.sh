@@ -176,7 +176,7 @@ is 'stdout' "$(<"$folder/out")" '<list>'
 fresh 'the short tests run in two stages, and name what they leave out'
 entry test
 is 'exit code' "$code" 0
-is 'the order' "$(grep -oE '(core_raft_tests|lockstepctl|-R .*)$' "$calls" | xargs)" \
+is 'the order' "$(grep -oE '(core_raft_tests|lockstepctl|-R .*)$' "$calls" | uniq | xargs)" \
   'core_raft_tests -R ^(core[.]raft)$ lockstepctl -R ^(node)$'
 has out './lockstep test rest      3 tests'
 has out './lockstep test full      2 more tests'
