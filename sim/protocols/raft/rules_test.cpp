@@ -337,7 +337,7 @@ TEST_CASE("a log cut below what was committed breaks both rules") {
 namespace {
 
 // n2 has voted for n1, and both have been told that it is durable.
-Story one_leader() {
+Story story_with_a_leader() {
   Story story(3, true);
   story.vote(1, 1, 1).vote(2, 1, 1).told_durable(1).told_durable(2).lead(1, 1);
   return story;
@@ -346,7 +346,7 @@ Story one_leader() {
 }  // namespace
 
 TEST_CASE("leader without votes: what is not durable yet does not count, nor what is for another") {
-  CHECK(one_leader().broken.empty());
+  CHECK(story_with_a_leader().broken.empty());
   Story story(3, true);
   story.vote(1, 1, 1).vote(2, 1, 1).told_durable(1);
   SUBCASE("not durable") { story.lead(1, 1); }
@@ -365,7 +365,7 @@ TEST_CASE("votes found at a start, and those of a disk that forgot, count") {
 }
 
 TEST_CASE("commit without copies: a majority holds it, durably, with all that is before it") {
-  Story story = one_leader();
+  Story story = story_with_a_leader();
   story.write(1, 1, {1, 1}).write(2, 1, {1, 1});
   SUBCASE("durable on two of three") {
     story.told_durable(1).told_durable(2).commit(1, 2).commit(2, 2);
@@ -391,7 +391,7 @@ TEST_CASE("commit without copies: a majority holds it, durably, with all that is
 
 TEST_CASE(
     "what a disk forgot after it was promised still counts, but not what is written over it") {
-  Story story = one_leader();
+  Story story = story_with_a_leader();
   story.write(1, 1, {1}).told_durable(1).write(2, 1, {1}).told_durable(2).restart(2, {});
   SUBCASE("forgotten") {
     story.commit(1, 1);
@@ -434,7 +434,7 @@ TEST_CASE("said before durable: a vote, and entries") {
 }
 
 TEST_CASE("commit of older term: figure 8, at the first mistake") {
-  Story story = one_leader();
+  Story story = story_with_a_leader();
   story.write(1, 1, {1}).told_durable(1).write(2, 1, {1}).told_durable(2);
   story.vote(1, 2, 1).vote(2, 2, 1).told_durable(1).told_durable(2).lead(1, 2);
   SUBCASE("counted alone") {
