@@ -57,7 +57,7 @@ class FromScenario(AddedMember[_T]):
 
 class _AddedMethod(AddedMember[Any]):
     def __init__(self, method: Any) -> None:
-        self.method = method
+        self.method, self.__doc__ = method, method.__doc__
 
     def value(self, machine: Any, owner: type) -> Any:
         return self.method.__get__(machine, owner)
