@@ -33,7 +33,7 @@ def statement(entry, source):
         member = kind = kind.removeprefix("embeds ")
     if member:
         return f"func _(x *{name}) {{ var _ {kind} = x.{member} }}"
-    if kind == "struct":
+    if kind == "struct" or f"\ntype {kind} struct" in source and kind[0].islower():  # or an alias of a private one
         return f"var _ = {name}{{}}"
     if declared and declared[1] == "type":
         return f"var _ = (*{kind})((*{name})(nil))"

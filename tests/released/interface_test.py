@@ -5,6 +5,7 @@ Each line of a kit's interface.txt, in tests/released/data, is a kind, a tab and
 each kind. Names are looked up in the running programs where these can list them, and otherwise in the source tree.
 """
 
+import contextlib
 import functools
 import importlib.util
 import inspect
@@ -73,8 +74,8 @@ def keys_in(schema, node, path="", followed=()):
 
 
 class Interface:
-    def __init__(self, build, cluster, agenda, folder, missing_in_go):
-        self.build, self.cluster, self.agenda = build, cluster, agenda
+    def __init__(self, build, cluster, agenda, generic, folder, missing_in_go):
+        self.build, self.cluster, self.agenda, self.generic = build, cluster, agenda, generic
         schema = json.loads(source("scenarios/scenario.schema.json"))
         self.keys = set(keys_in(schema, schema))
         self.calls = {f"{call['method']} {call['path']}" for call in ask(cluster.api[1], "GET", "/v1").json()["calls"]}
@@ -86,7 +87,8 @@ class Interface:
         sys.path.append(str(self.wheel))
 
     def scrape(self):
-        self.metrics += "".join(ask(place, "GET", "/metrics").body.decode() for place in self.cluster.api.values())
+        for place in (*self.cluster.api.values(), self.generic):
+            self.metrics += ask(place, "GET", "/metrics").body.decode()
 
     @functools.cache
     def help(self, command):
@@ -99,6 +101,8 @@ class Interface:
             elif words[:1] in (["library"], ["mutants"]):
                 script = "mutants_examples" if words == ["mutants", "examples"] else words[0]
                 call = [sys.executable, "-B", ROOT / f"tools/{script}.py"]
+            elif words == ["wheel"]:
+                call = [sys.executable, "-B", ROOT / "tools/packaging/release/build.py"]
             elif words in ([], ["test"], ["package"]) or (ROOT / "tools" / f"{'/'.join(words)}.py").exists():
                 call = [ROOT / "lockstep", *words]
         done = subprocess.run([*call, "--help"], cwd=ROOT, env=environment(), capture_output=True, text=True)
@@ -185,16 +189,7 @@ class Interface:
                                        cwd=self.wheel, text=True)
 
     def serve_http(self, name):
-        peer, http = (f"127.0.0.1:{port}" for port in free_ports(2))
-        with tempfile.TemporaryDirectory(prefix="lockstep-") as scratch:
-            folder = pathlib.Path(scratch)
-            (folder / "idle.py").write_text("from lockstep import Machine\nclass Idle(Machine): ...\n")
-            (folder / "idle.json").write_text(json.dumps(
-                {"format": 1, "title": "Idle", "protocol": "idle.py", "nodes": 1, "duration": "1 s"}))
-            with running([self.build / "lockstep-serve", "idle.json", "--id=1", f"--members={peer}",
-                          f"--http-members={http}", "--data=data"], folder, "log"):
-                ready = until(lambda: ask(http, "GET", "/readyz").status == 200)
-                return ready and ask(http, *name.split()).status == 200
+        return ask(self.generic, *name.split()).status == 200
 
     def go(self, name):
         return name not in self.missing_in_go
@@ -231,6 +226,19 @@ def full_cluster(build, folder, agenda, collector):
         *(["--listen.agenda", agenda] if node == 1 else [])])
 
 
+@contextlib.contextmanager
+def generic_nodes(build, folder):
+    """Starts two generic nodes, and gives the HTTP address of the first."""
+    places = [f"127.0.0.1:{port}" for port in free_ports(4)]
+    (folder / "generic.json").write_text(json.dumps({"format": 1, "title": "A store", "nodes": 2, "duration": "1 s",
+                                                     "protocol": str(ROOT / "docs/examples/raft_store.py")}))
+    command = [build / "lockstep-serve", "generic.json", f"--members={','.join(places[:2])}",
+               f"--http-members={','.join(places[2:])}"]
+    with running([*command, "--id=1", "--data=generic-1"], folder, "generic-1.log"), \
+            running([*command, "--id=2", "--data=generic-2"], folder, "generic-2.log"):
+        yield places[2]
+
+
 def main():
     build, checks = pathlib.Path(sys.argv[1]).resolve(), Checks()
     lists = sorted(ROOT.glob("tests/released/data/*/interface.txt"))
@@ -246,11 +254,14 @@ def main():
     missing_in_go = go_names.missing(in_go) if has_go else in_go
     agenda = f"127.0.0.1:{free_ports(1)[0]}"
     with tempfile.TemporaryDirectory(prefix="lockstep-") as folder, socket.create_server(("127.0.0.1", 0)) as sink, \
-            full_cluster(build, pathlib.Path(folder), agenda, sink) as cluster:
-        ready = until(lambda: all(ask(place, "GET", "/readyz").status == 200 for place in cluster.api.values()))
+            full_cluster(build, pathlib.Path(folder), agenda, sink) as cluster, \
+            generic_nodes(build, pathlib.Path(folder)) as generic:
+        places = (*cluster.api.values(), generic)
+        ready = until(lambda: all(ask(place, "GET", "/readyz").status == 200 for place in places))
         if not checks.that(ready, "the members are ready", cluster.log(1)):
             return checks.finish()
-        interface = Interface(build, cluster, agenda, pathlib.Path(folder), missing_in_go)
+        ask(generic, "POST", "/v1/requests/get", '{"key": "k"}')  # for the metrics of requests
+        interface = Interface(build, cluster, agenda, generic, pathlib.Path(folder), missing_in_go)
 
         def has_all_metrics():
             interface.scrape()
