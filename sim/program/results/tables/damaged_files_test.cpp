@@ -241,7 +241,8 @@ TEST_CASE("damaged tables of round trips") {
 
 TEST_CASE("damaged settings of a platform") {
   const Views good{R"(<?xml version="1.0"?><platform><!-- a --><config>
-<prop id="network/latency-factor" value="2"/><prop id='network/model' value="&#76;V08"/></config>)"};
+<prop id="network/latency-factor" value="2"/>
+<prop id='network/model' value="&#76;V08"/></config>)"};
   const Views words{"<", ">", "\"", "'", "&#x", "&#99999999999;", "<!--", "<![CDATA[", "e999", "="};
   try_damaged(10, good, words, [](std::string_view text) {
     return read_as_file(text, read_platform_config).latency_factor != 1;
