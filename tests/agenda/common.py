@@ -17,6 +17,8 @@ from streams import WebSocket  # noqa: E402
 
 __all__ = ["PASSWORD", "ROOT", "Caller", "Cluster", "Ctl", "Site", "WebSocket", "check", "free_ports", "until"]
 DEBIANS = "/usr/bin/python3"
+# A Site passes no LOCKSTEP_ variable to its nodes, but virtual_time/run.py sets this one for them.
+KEEP_AWAKE = ["--keep_awake", os.environ["LOCKSTEP_KEEP_AWAKE"]] if "LOCKSTEP_KEEP_AWAKE" in os.environ else []
 
 
 def need(*modules):
@@ -48,7 +50,7 @@ def run(*checks, members=1, coordinators=0):
         if one.__name__ in sys.argv[2:] or not sys.argv[2:]:
             with tempfile.TemporaryDirectory(prefix="lockstep-agenda-") as folder, \
                     Site(pathlib.Path(sys.argv[1]).resolve(), pathlib.Path(folder), members, coordinators,
-                         ["--agenda.hash_cost", "10", *PATIENCE]) as site:
+                         ["--agenda.hash_cost", "10", *PATIENCE, *KEEP_AWAKE]) as site:
                 one(site)
                 ended = [node for node, process in site.processes.items() if process.poll() is not None]
                 check(not ended, "no node has ended", [(site.folder / f"log-{n}").read_text()[-600:] for n in ended])

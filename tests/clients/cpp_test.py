@@ -7,6 +7,7 @@ import sys
 import tempfile
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
+from checks import check, verdict  # noqa: E402
 from cluster import Cluster, Ctl, environment, until  # noqa: E402
 
 
@@ -18,8 +19,10 @@ def main():
         ctl = Ctl(build / "lockstepctl", cluster.api.values())
         if not until(lambda: ctl("list").code == 0):
             sys.exit(f"the cluster does not answer: {cluster.log(1)}")
-        return subprocess.call([build / "tests/node_client_tests", "--test-suite=any cluster"],
+        code = subprocess.call([build / "tests/node_client_tests", "--test-suite=any cluster"],
                                env=environment({"TEST_SERVERS": ctl.servers}))
+        check(code == 0, "the tests of the client pass", f"exit {code}")
+    return verdict()
 
 
 if __name__ == "__main__":

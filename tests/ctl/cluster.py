@@ -82,8 +82,10 @@ class Answer:
 
 
 def environment(more=None):
-    """This one without what an operator may have set; a value of None takes a name away."""
-    clean = {k: v for k, v in os.environ.items() if not k.startswith("LOCKSTEP_")}
+    """This one without what an operator may have set; a value of None takes a name away.
+
+    LOCKSTEP_KEEP_AWAKE stays, because virtual_time/run.py sets it."""
+    clean = {k: v for k, v in os.environ.items() if not k.startswith("LOCKSTEP_") or k == "LOCKSTEP_KEEP_AWAKE"}
     clean.update(more or {})
     return {k: v for k, v in clean.items() if v is not None}
 

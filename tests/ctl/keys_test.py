@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """lockstepctl list, watch, put --ttl and lock, and the example of the C++ client, against three nodes.
 
-keys_test.py BUILD_FOLDER
+keys_test.py BUILD_FOLDER [terminal]
 """
 
 import base64
@@ -178,6 +178,7 @@ def lost_locks(ctl: Ctl, cluster: Cluster) -> None:
 
     with Running(ctl, "lock", "job", "--ttl", "4s", "--", "sh", "-c", STUBBORN) as holder:
         check(holder.prints("runs"), "a holder runs", holder)
+        check(is_running(int(holder.out.split()[0])), "and /proc shows its command")
         for node in (1, 2):
             cluster.kill(node)
         cut = time.monotonic()
@@ -196,20 +197,22 @@ def example(build: pathlib.Path, cluster: Cluster) -> None:
 
 
 def main() -> int:
-    if len(sys.argv) != 2:
+    if len(sys.argv) < 2 or sys.argv[2:] not in ([], ["terminal"]):
         sys.exit(f"usage: {__doc__}")
     build = pathlib.Path(sys.argv[1]).resolve()
     with tempfile.TemporaryDirectory() as name, Cluster(build / "lockstepd", pathlib.Path(name)) as cluster:
         ctl = Ctl(build / "lockstepctl", cluster.api.values())
         if not leader_of(ctl):
             sys.exit(f"the cluster has no leader: {ctl('status')}\n{cluster.log(1)}")
+        if sys.argv[2:]:  # a test of its own, because a terminal needs the real kernel
+            lock_at_a_terminal(ctl)
+            return int(verdict())
         lists(ctl, cluster)
         expect(ctl("upgrade"), 0, "a cluster of this version", "level 6: nothing to finish\n")
         expect(ctl("tokens", "--token", TOKEN), 0, "is open", "none: the cluster is open to anyone who can reach it\n")
         example(build, cluster)
         locks(ctl, cluster)
         locks_spare_other_leases(ctl)
-        lock_at_a_terminal(ctl)
         watches(ctl, cluster)
         lost_locks(ctl, cluster)
     return int(verdict())

@@ -5,7 +5,6 @@ import pathlib
 import shlex
 import subprocess
 import sys
-import unittest
 
 LOCKSTEP = str(pathlib.Path(sys.argv.pop(1)).resolve())
 PYTHON = [sys.executable, "-S"]
@@ -28,11 +27,3 @@ def summaries(options, program, **more):
 
 def run(options, program, **more):
     return summaries(options, program, **more)[-1]
-
-
-def main():
-    trial = run("-w echo --node-count 1 --time-limit 0.2", [*NODE, "echo"])
-    if any(reason in line for line in trial["reasons"] for reason in ("ptrace is refused", "not x86-64")):
-        print("skipped:", *trial["reasons"])
-        sys.exit(77)
-    unittest.main()

@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 import unittest
 
-from harness import LOCKSTEP, NODE, PYTHON, command, main, run
+from harness import LOCKSTEP, NODE, PYTHON, command, run
 
 # A register without cas. It copies each write to lin-kv, and answers every unknown message with an error.
 REGISTER = [*PYTHON, "-c", """
@@ -92,4 +92,4 @@ class Options(unittest.TestCase):
             self.assertIn(text, done.stderr)
 
 
-main()
+unittest.main()

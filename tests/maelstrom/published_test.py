@@ -7,7 +7,7 @@ import statistics
 import sys
 import unittest
 
-from harness import main, summaries
+from harness import summaries
 
 FLOOD_NODE = sys.argv.pop(1)
 SEEDS = int(sys.argv.pop(1)) if sys.argv[1:] else 2
@@ -30,4 +30,4 @@ class Published(unittest.TestCase):
                     self.assertAlmostEqual(mean, published, delta=published * tolerance)
 
 
-main()
+unittest.main()

@@ -1,19 +1,21 @@
 """Programs run in virtual time and repeatably; a broken program ends the run with one line and leaves no process."""
 
-import ctypes
 import json
 import os
 import pathlib
 import select
 import shlex
-import struct
 import subprocess
+import sys
 import tempfile
 import textwrap
 import unittest
 import uuid
 
-from harness import NODE, PYTHON, command, main, run
+from harness import NODE, PYTHON, command, run
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "virtual_time"))
+from host import forbid  # noqa: E402
 
 ONE_REQUEST = "-w unique-ids --node-count 1 --time-limit 0.101"
 
@@ -52,24 +54,13 @@ def ends(number):
         return bool(select.select([handle], [], [], 60)[0])
 
 
-def refuse(call):
-    """Installs a seccomp filter under which a system call fails with EPERM, as in some containers."""
-    load_number, if_call, fail, allow = (0x20, 0, 0, 0), (0x15, 0, 1, call), (6, 0, 0, 0x50001), (6, 0, 0, 0x7fff0000)
-    code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *x) for x in (load_number, if_call, fail, allow)))
-    set_no_new_privs, set_seccomp, prctl = 38, 22, ctypes.CDLL(None).prctl
-    assert prctl(set_no_new_privs, 1, 0, 0, 0) == 0
-    assert prctl(set_seccomp, 2, struct.pack("HP", 4, ctypes.addressof(code))) == 0
-
-
 def refuse_ptrace():
-    refuse(101)
+    forbid("ptrace")
 
 
 def refuse_shortcuts():
     """Without these calls, the supervisor stops a thread for every clock reading and every attempt of epoll_wait."""
-    shmget, pidfd_getfd = 29, 438
-    refuse(shmget)
-    refuse(pidfd_getfd)
+    forbid("shmget", "pidfd_getfd")
 
 
 class VirtualTime(unittest.TestCase):
@@ -268,7 +259,7 @@ class BrokenPrograms(unittest.TestCase):
             ("import _thread; _thread.start_new_thread(time.sleep, (9,)); os.abort()", "",
              "node exited: n0 .* signal 6"),
             ("while True: pass", "--cpu-limit 0.3", "node stuck: n0 .* without waiting"),
-            ("while True: pass", "--cpu-limit 0.5 --real-time --timeout 60 --concurrency 9 --set duration=5s",
+            ("while True: pass", "--cpu-limit 0.5 --real-time --timeout 60 --concurrency 9 --set duration=60s",
              "node stuck: n0 "),
             ("while True: sum(range(100000)); time.sleep(1e-5)", "--cpu-limit 0.2",
              "node stuck: n0 .* within one virtual second"),
@@ -306,4 +297,4 @@ class BrokenPrograms(unittest.TestCase):
                 self.assertTrue(select.select([handle], [], [], 60)[0])
 
 
-main()
+unittest.main()

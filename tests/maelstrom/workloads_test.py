@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 import unittest
 
-from harness import LOCKSTEP, NODE, command, main, run
+from harness import LOCKSTEP, NODE, command, run
 
 BUSY = "--rate 60 --latency 10 --concurrency 2n --key-count 2"
 ALL_FAULTS = "--nemesis partition,kill,pause,lose,duplicate,reorder,clock"
@@ -128,7 +128,7 @@ class Workloads(unittest.TestCase):
             self.assertEqual((page["clients"], page["summary"]["violations"][0]["rule"]), (2, "wrong sum"))
             again = lockstep("run", folder / "scenario.json", "--fabric", "loop", "--no-write")
             self.assertEqual(again["digest"], failure["digest"])
-            small = lockstep("shrink", folder, "--seconds", "200", "--patience", "60")
+            small = lockstep("shrink", folder, "--seconds", "600", "--patience", "60")
             self.assertEqual([small[key] for key in ("rule", "nodes", "faults", "operations")], ["wrong sum", 1, 0, 1])
 
     def test_a_bundle_does_not_run_the_program(self):
@@ -153,4 +153,4 @@ class Workloads(unittest.TestCase):
             self.assertIn(text, done.stderr)
 
 
-main()
+unittest.main()

@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
 """ETags, lists, watches, leases, locks and transactions of real members (docs/reference/keys_api.md).
 
-keys_test.py BUILD_FOLDER
+keys_test.py BUILD_FOLDER [memory]
+
+The check of memory is a test of its own, because it needs the real kernel.
 """
 
 import concurrent.futures
@@ -222,7 +224,7 @@ def check_large_reads(build, folder):
         requests = ("GET /v1/kv/large HTTP/1.1\r\nHost: localhost\r\n\r\n",
                     f"POST /v1/kv:transaction HTTP/1.1\r\nHost: localhost\r\n"
                     f"Content-Length: {len(reads)}\r\n\r\n{reads}")
-        idlers = [stack.enter_context(socket.create_connection((host, int(port)), 30)) for _ in range(200)]
+        idlers = [stack.enter_context(socket.create_connection((host, int(port)), 300)) for _ in range(200)]
         for number, idler in enumerate(idlers):
             idler.sendall(requests[number % 2].encode())
         for idler in idlers:
@@ -247,6 +249,9 @@ def main():
     build = pathlib.Path(sys.argv[1]).resolve()
     words = ["--raft.watch_bytes", "1000000", "--request_timeout", "3 s"]
     with tempfile.TemporaryDirectory(prefix="lockstep-keys-") as name:
+        if sys.argv[2:] == ["memory"]:
+            check_large_reads(build, pathlib.Path(name) / "large")
+            return report()
         with Cluster(build / "lockstepd", pathlib.Path(name), words=lambda node: words) as cluster:
             until(lambda: all(ask(api, "GET", "/livez").status == 200 for api in cluster.api.values()))
             check(etag_of(ask(cluster.api[1], "PUT", "/v1/kv/first?forward=1", b"")), "the first write has an ETag")
@@ -259,7 +264,6 @@ def main():
                 one(place, follower)
             check_cut_off_leader(cluster, leader, follower)
             check_restart_and_restore(cluster, build, pathlib.Path(name))
-        check_large_reads(build, pathlib.Path(name) / "large")
     return report()
 
 

@@ -169,8 +169,8 @@ def check_small_disk(program, _, folder):
     (folder / "data-1").mkdir()
     mount = f"mount -t tmpfs -o size=40m none {folder}/data-1"
     if subprocess.run([*own, *mount.split()], capture_output=True).returncode != 0:
-        print("left out: no small disk can be mounted here")
-        return
+        print("skipped: no small disk can be mounted here")
+        sys.exit(77)
     script = folder / "on-small-disk"
     script.write_text(f"#!/bin/sh\nexec {' '.join(own)} sh -c '{mount} && exec \"$@\"' - '{program}' \"$@\"\n")
     script.chmod(0o755)
@@ -186,4 +186,6 @@ def check_small_disk(program, _, folder):
 
 
 if __name__ == "__main__":
-    sys.exit(run_all(check_restored, check_paused_leader, check_idle_sessions, check_reload, check_small_disk))
+    if sys.argv[2:] == ["small_disk"]:  # a test of its own, because mounting needs the real kernel
+        sys.exit(run_all(check_small_disk))
+    sys.exit(run_all(check_restored, check_paused_leader, check_idle_sessions, check_reload))

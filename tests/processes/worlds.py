@@ -43,17 +43,16 @@ LONGEST = {"advanced_bully": 60, "lamport": 60}  # seconds of a story; 30 of ano
 BY_CHANCE = {"half_is_no_quorum": "whether two halves elect in one epoch"}
 REFUSED = {"raft/lying_disks": "disk.lies", "advanced_bully/forged_score": "faults[0].traitor",
            "flood/liars": "config.query_rate"}
-failed = []
+failed, held = [], []
 
 
 def check(holds, what, detail=""):
     print(f"{'ok' if holds else 'FAILED'}  {what}{'' if holds else ': ' + str(detail)}", flush=True)
-    if not holds:
-        failed.append(what)
+    (held if holds else failed).append(what)
 
 
 def run(program, *words):
-    return subprocess.run([program, *map(str, words)], cwd=ROOT, capture_output=True, text=True, timeout=120)
+    return subprocess.run([program, *map(str, words)], cwd=ROOT, capture_output=True, text=True, timeout=600)
 
 
 def both(program, name, seed):
@@ -135,6 +134,7 @@ def main():
             check(ended.returncode == 65 and path in ended.stderr, f"{story}: what processes cannot do is refused", ended)
             check(("--node generic" in ended.stderr) == (story == "flood/liars"),
                   f"{story}: generic nodes are suggested only if they support the key", ended)
+    print(f"{len(held)} checks held, {len(failed)} failed")
     return 1 if failed else 0
 
 

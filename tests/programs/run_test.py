@@ -4,12 +4,10 @@
 run_test.py PROGRAM
 """
 
-import ctypes
 import json
 import pathlib
 import re
 import shutil
-import struct
 import subprocess
 import sys
 import tempfile
@@ -17,7 +15,9 @@ import tempfile
 sys.dont_write_bytecode = True
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "cli"))
+sys.path.append(str(HERE.parent / "virtual_time"))
 
+from host import forbid  # noqa: E402
 from support import Checks, program_from_arguments  # noqa: E402
 
 CLIENT = {"http": {"put": {"path": "/{key}/{value}"}, "get": {"path": "/{key}", "absent": 404}}}
@@ -149,15 +149,7 @@ def exits(cases):
     cases.run("a missing program", scenario(config={"command": "no-such-store"}), 65, "no program 'no-such-store'")
     cases.run("a missing package", scenario(config={"packages": ["absent"]}), 65, "absent is not unpacked",
               env={"LOCKSTEP_PACKAGES": str(cases.folder)})
-    cases.run("a host without ptrace", scenario(), 65, "cannot supervise programs", preexec_fn=refuse_ptrace)
-
-
-def refuse_ptrace():
-    """Installs a seccomp filter in the new process, as some containers do."""
-    program = ((0x20, 0, 0, 0), (0x15, 0, 1, 101), (6, 0, 0, 0x50001), (6, 0, 0, 0x7fff0000))
-    code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *line) for line in program))
-    prctl = ctypes.CDLL(None).prctl
-    assert prctl(38, 1, 0, 0, 0) == 0 and prctl(22, 2, struct.pack("HP", 4, ctypes.addressof(code))) == 0
+    cases.run("a host without ptrace", scenario(), 65, "cannot supervise programs", preexec_fn=lambda: forbid("ptrace"))
 
 
 def keys(cases):

@@ -1,4 +1,4 @@
-"""The report and the terminal explain every kind of violation: report_test.py PROGRAM [Marks | Browser]"""
+"""The report and the terminal explain every kind of violation: report_test.py PROGRAM [Marks | Programs | Browser]"""
 
 import json
 import re
@@ -199,6 +199,8 @@ class Marks(Reports):
     def test_exception(self):
         self.assertEqual(self.choosers("", [3, 0]), [("n2", "The run fails at this step", False)])
 
+
+class Programs(Reports):
     def test_the_last_words_of_a_whole_program(self):
         self.write("server.py", "import os, socket, time\nlistener = socket.create_server(('', 80))\ntime.sleep(0.5)\n"
                                 "os.write(2, b'see #1 for \\x1b[1mhelp')\nos.abort()")
