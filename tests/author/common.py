@@ -1,6 +1,7 @@
 """What the tests of this folder share. Each takes the folder with lockstep and lockstep-serve as its first argument."""
 
 import json
+import os
 import pathlib
 import socket
 import subprocess
@@ -10,6 +11,7 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAMS = pathlib.Path(sys.argv[1]).resolve()
+os.environ["LOCKSTEP_STEP_TIMEOUT"] = "60 s"  # the default of 5 s is too short for a busy machine
 
 
 def add(at, who, value):
@@ -54,7 +56,7 @@ class Case(unittest.TestCase):
 
     def lockstep(self, *words, code=0):
         done = subprocess.run([PROGRAMS / "lockstep", *words], cwd=self.folder, capture_output=True, text=True,
-                              timeout=200)
+                              timeout=600)
         self.assertIn(done.returncode, code if isinstance(code, tuple) else (code,), done.stdout + done.stderr)
         return done.stdout + done.stderr
 

@@ -74,7 +74,7 @@ class Shared:
                       code=1)
         path = self.write({"kinds": {"store": 3, "front": 3}, "config": {"split": True},
                            "workload": {"clients": 6, "keys": 1, "operations": 40}})
-        self.lockstep("shrink", path, "--jobs=1", "--out=small.json")
+        self.lockstep("shrink", path, "--jobs=1", "--out=small.json", "--seconds=600")
         self.assertEqual(json.loads((self.folder / "small.json").read_text())["kinds"], {"front": 2, "store": 2})
 
 

@@ -40,7 +40,8 @@ class Services(Case):
         self.assertIn("own client takes no steps", self.lockstep("explore", self.write(own_client), code=2))
 
     def test_a_custom_history_shrinks_to_a_script(self):
-        self.lockstep("shrink", self.write(scenario("counter", "serves_everywhere")), "--out", "small.json")
+        self.lockstep("shrink", self.write(scenario("counter", "serves_everywhere")), "--out", "small.json",
+                      "--seconds=600")
         script = json.loads((self.folder / "small.json").read_text())["workload"]["script"]
         self.assertEqual([list(step)[-1] for step in script], ["add", "read"])
 

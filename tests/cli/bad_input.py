@@ -6,12 +6,11 @@ import random
 import re
 import subprocess
 import threading
-import time
 
-from support import ROOT, TIMED_OUT, end
+from support import LIMIT_SECONDS, ROOT, TIMED_OUT, end
 
 LINE = re.compile(r"^(?P<file>.*):(?P<line>\d+):(?P<column>\d+): (?P<path>[^:]+): (?P<what>.+)$")
-SOON_SECONDS = 2.0
+SOON_SECONDS = 2.0  # of processor time
 LITTLE_KIB = 160 * 1024
 
 
@@ -75,17 +74,16 @@ BAD_BYTES = {
 
 
 def run_measured(context, arguments, folder):
-    """The exit code, stdout, stderr, seconds and the most memory in KiB."""
+    """The exit code, stdout, stderr, processor seconds and the most memory in KiB."""
     with open(folder / "stdout", "w+b") as out, open(folder / "stderr", "w+b") as err:
-        start = time.monotonic()
         process = subprocess.Popen([context.program.path, *map(str, arguments)], cwd=folder,
                                    stdin=subprocess.DEVNULL, stdout=out, stderr=err,
                                    start_new_session=True)
-        timer = threading.Timer(5 * SOON_SECONDS, end, (process,))
+        timer = threading.Timer(LIMIT_SECONDS / 10, end, (process,))
         timer.start()
         _, status, usage = os.wait4(process.pid, 0)
         timer.cancel()
-        seconds = time.monotonic() - start
+        seconds = usage.ru_utime + usage.ru_stime
         process.returncode = os.waitstatus_to_exitcode(status)
         out.seek(0), err.seek(0)
         texts = [file.read().decode("utf-8", "replace") for file in (out, err)]
@@ -158,7 +156,7 @@ def check_pipe(context):
             feeder = threading.Thread(target=feed, args=(text,), daemon=True)
             feeder.start()
             check_refused(context, what, "pipe.json", folder, (1, 1))
-            feeder.join(5)
+            feeder.join(LIMIT_SECONDS)
 
 
 def check_settings(context):

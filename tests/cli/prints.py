@@ -43,7 +43,7 @@ def check_pdf(context):
         if not known.returncode:
             secret = folder / "secret.svg"
             secret.write_text(SVG.format('<image href="file:///etc/hostname" width="9" height="9"/>'))
-            made = [program.run("report", *sources, secret, "-o", folder / name, env=env, limit=120)
+            made = [program.run("report", *sources, secret, "-o", folder / name, env=env)
                     for name in ("a.pdf", "b.pdf")]
             checks.that(all(answer.code == 0 and not answer.err for answer in made), "a PDF", made[0])
             checks.that(made[0].out == f"report: {folder / 'a.pdf'}\n", "and its path", made[0])
@@ -101,7 +101,7 @@ def check_six_pages(context, folder):
     context.program.run("run", ROOT / "scenarios/lamport/paper_hundred_messages.json", "--fabric", "loop", "--out", folder)
     answer = context.program.run("report", folder / "lamport-paper_hundred_messages/latest",
                                  *sorted(ROOT.glob("results/paper/*/*.svg")), "--template", "ieee", "-o", paper,
-                                 env={"PATH": SYSTEM}, limit=120)
+                                 env={"PATH": SYSTEM})
     checks.that(answer.code == 0 and "supplement.tex" in answer.out, "what has no room is said", answer)
     checks.equal(re.findall(r"\\section{(.*)}", (paper / "report.tex").read_text(encoding="utf-8")),
                  ["Introduction", "Architecture", "Algorithms", "Implementation", "Experiments", "Conclusions"], "sections")
@@ -114,7 +114,7 @@ def typeset(checks, paper, name):
     for _ in range(2):
         done = subprocess.run(["pdflatex", "-interaction=nonstopmode", "-halt-on-error", "-no-shell-escape",
                                f"{name}.tex"], cwd=paper, env={"HOME": str(paper), **os.environ},  # fonts it makes
-                              stdin=subprocess.DEVNULL, capture_output=True, timeout=120)
+                              stdin=subprocess.DEVNULL, capture_output=True, timeout=600)
         said = done.stdout.decode("utf-8", "replace")
         checks.that(done.returncode == 0, f"{name}.tex compiles", said[-600:])
     return said

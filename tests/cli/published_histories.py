@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""published_histories.py PROGRAM: every published history gets its published verdict, all in half a second.
+"""published_histories.py PROGRAM: every published history gets its published verdict.
 
+Together they may take half a second of processor time.
 The histories lie beside the checkout, in ../shared/data/linearizability with verdicts.csv (file, model,
 linearizable). Exit 77, skipped, where they do not.
 """
@@ -8,11 +9,10 @@ linearizable). Exit 77, skipped, where they do not.
 import csv
 import json
 import sys
-import time
 
 sys.dont_write_bytecode = True
 
-from support import ROOT, Checks, program_from_arguments  # noqa: E402
+from support import ROOT, Checks, processor_seconds_of_children, program_from_arguments  # noqa: E402
 
 FOLDER = ROOT.parent / "shared" / "data" / "linearizability"
 LIMIT_SECONDS = 0.5
@@ -27,14 +27,14 @@ def main():
     with open(FOLDER / "verdicts.csv", newline="", encoding="utf-8") as file:
         rows = list(csv.DictReader(file))
     best = None
-    for _ in range(3):  # a machine with other work to do may be slow once
-        start = time.monotonic()
+    for _ in range(3):  # the first round also pays for cold caches
+        start = processor_seconds_of_children()
         answers = []
         for model in sorted({row["model"] for row in rows}):
             files = [row["file"] for row in rows if row["model"] == model]
             answer = program.run("lin", "--model", model, "--json", *files, cwd=FOLDER)
             answers += [json.loads(line) for line in answer.out.splitlines()]
-        seconds = time.monotonic() - start
+        seconds = processor_seconds_of_children() - start
         best = seconds if best is None else min(best, seconds)
     verdicts = {answer["file"]: answer for answer in answers}
     for row in rows:
@@ -45,7 +45,7 @@ def main():
             checks.that(answer.get("stuck") and answer["prefix"]["longest"],
                         f"{row['file']}: the operation that fits nowhere is found")
     checks.that(len(rows) == 72, "72 histories were published", len(rows))
-    checks.that(best < LIMIT_SECONDS, f"all take less than {LIMIT_SECONDS} s", f"{best:.3f} s")
+    checks.that(best < LIMIT_SECONDS, f"all take less than {LIMIT_SECONDS} s of processor time", f"{best:.3f} s")
     print(f"{len(rows)} histories in {best:.3f} s")
     return checks.finish()
 

@@ -16,6 +16,11 @@ LONG = (ROOT / "scenarios/raft/leader_partitioned.json", "--set", "duration=10 h
         "workload.rate=500 /s", "--fabric", "loop")
 
 
+def limit_processor_time():
+    """The kernel kills a program that goes on with a long run when it should have ended."""
+    resource.setrlimit(resource.RLIMIT_CPU, (5, 5))
+
+
 def tree(folder):
     """Every path below a folder; a file with its size and time of change."""
     found = {}
@@ -100,7 +105,7 @@ def check_unwritable(context):
         before = tree(folder)
         for out in outs:
             for command in (["run", *LONG], ["sweep", LONG[0]]):
-                answer = context.program.run(*command, "--out", out, cwd=folder, limit=5)
+                answer = context.program.run(*command, "--out", out, cwd=folder, preexec_fn=limit_processor_time)
                 what = f"{command[0]} --out {out}"
                 checks.equal(answer.code, 73, f"{what}: exit 73 before the run", answer)
                 checks.that(len(answer.err.splitlines()) == 1 and out in answer.err
@@ -127,14 +132,14 @@ def check_full_disk(context):
 
 def interrupted(context, sign, folder, *more):
     """Starts a long run, waits for its folder, sends a signal; the answer."""
-    process = context.program.start("run", *LONG, *more, cwd=folder)
+    process = context.program.start("run", *LONG, *more, cwd=folder, preexec_fn=limit_processor_time)
     deadline = time.monotonic() + LIMIT_SECONDS
     while not list(folder.rglob("*.partial")) and process.poll() is None:
         if time.monotonic() > deadline:
             break
         time.sleep(0.01)
     process.send_signal(sign)
-    return answer_of(process, 5)
+    return answer_of(process)
 
 
 def check_interrupted(context):
@@ -150,11 +155,11 @@ def check_interrupted(context):
                         f"{sign.name}: it says so", answer)
             checks.that("verdict" not in answer.out, f"{sign.name}: there is no verdict", answer)
     with context.scratch() as folder:
-        process = context.program.start("run", *LONG, "--no-write", cwd=folder)
+        process = context.program.start("run", *LONG, "--no-write", cwd=folder, preexec_fn=limit_processor_time)
         time.sleep(0.2)
         process.send_signal(signal.SIGINT)
         # A shell shows 130 for a program that a SIGINT ended as well.
-        answer = answer_of(process, 5)
+        answer = answer_of(process)
         checks.that(answer.code in (130, -signal.SIGINT), "SIGINT without a folder: 130", answer)
     with context.scratch() as folder:
         answer = interrupted(context, signal.SIGKILL, folder, "--out", folder / "out")

@@ -65,7 +65,7 @@ def shrink_ticker(context, folder, pause, *flags):
 
 def check_declared_limits(context):
     with context.scratch() as folder:
-        answer = shrink_ticker(context, folder, 0)
+        answer = shrink_ticker(context, folder, 0, "--seconds", 600, "--patience", 60)
         context.checks.equal(answer.json().get("nodes"), 4, "min_nodes remain", answer)
         small = json.loads((folder / "ticker.shrunk.json").read_text())
         context.checks.equal(small.get("network"), {"ordering": "fifo"}, "the links stay FIFO")
@@ -73,7 +73,7 @@ def check_declared_limits(context):
 
 def check_slow_run(context):
     with context.scratch() as folder:
-        answer = shrink_ticker(context, folder, 0.3, "--patience", 3, "--seconds", 1)
+        answer = shrink_ticker(context, folder, 0.6, "--patience", 6, "--seconds", 1)
         context.checks.equal(answer.json().get("rule"), "few ticks", "a slow run keeps its rule", answer)
 
 

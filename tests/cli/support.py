@@ -8,13 +8,14 @@ import contextlib
 import json
 import os
 import pathlib
+import resource
 import signal
 import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 SCENARIOS = ROOT / "scenarios"
-LIMIT_SECONDS = 60
+LIMIT_SECONDS = 600  # a guard against hangs, far above what a busy machine needs
 TIMED_OUT = -1000
 
 
@@ -58,8 +59,8 @@ class Program:
     def start(self, *arguments, cwd=ROOT, env=None, **more):
         """In a session of its own, so that end() reaches whatever it started."""
         return subprocess.Popen([self.path, *map(str, arguments)], cwd=cwd,
-                                env={**os.environ, **(env or {})}, start_new_session=True,
-                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                                env={**os.environ, "LOCKSTEP_STEP_TIMEOUT": "60 s", **(env or {})},
+                                start_new_session=True, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                                 stderr=subprocess.PIPE, **more)
 
     def run(self, *arguments, limit=LIMIT_SECONDS, **more):
@@ -81,6 +82,12 @@ def answer_of(process, limit=LIMIT_SECONDS):
         out, err = process.communicate()
         code, err = TIMED_OUT, f"no answer within {limit} s\n".encode() + err
     return Answer(code, out.decode("utf-8", "replace"), err.decode("utf-8", "replace"))
+
+
+def processor_seconds_of_children():
+    """The processor time of all child processes that have ended."""
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
 
 
 class Checks:

@@ -131,7 +131,7 @@ def check_interrupted(context):
             process = context.program.start("sweep", *LONG, "--out", folder)
             time.sleep(0.3 * 1.6 ** attempt)
             process.send_signal(signal.SIGINT)
-            answer = answer_of(process, 10)
+            answer = answer_of(process)
             if answer.code == -signal.SIGINT and attempt < 7:
                 continue  # before it began
             if "no run finished" in answer.err and attempt < 7:

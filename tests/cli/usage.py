@@ -135,11 +135,9 @@ def check_not_deterministic(context):
         story, other = folder / "story.json", folder / "other.json"
         story.write_text(text)
         other.write_text(text.replace('"seed": 1', '"seed": 2'))
-        process = context.program.start("run", story, "--fabric", "loop", "--twice", "--quiet",
-                                        "--set", "duration=90 s", "--trace-steps", 1,
-                                        "--out", folder / "out")
-        while process.poll() is None and not list(folder.glob("out/*/*.partial")):
-            time.sleep(0.001)
+        process = context.program.start("run", story, "--fabric", "loop", "--twice", "--trace", "--no-write")
+        # The trace overfills the pipe, so the first run cannot end before the rest is read.
+        os.read(process.stdout.fileno(), 1)
         os.replace(other, story)
         answer = answer_of(process)
         context.checks.equal(answer.code, 3, "runs that differ: exit 3", answer)

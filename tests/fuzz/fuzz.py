@@ -19,7 +19,7 @@ sys.dont_write_bytecode = True
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "cli"))
 
-from support import SCENARIOS, Checks, answer_of, in_parallel, program_from_arguments  # noqa: E402
+from support import LIMIT_SECONDS, SCENARIOS, Checks, answer_of, in_parallel, program_from_arguments  # noqa: E402
 
 try:
     import jsonschema
@@ -28,9 +28,10 @@ except ImportError:
 
 PROTOCOLS = ("raft", "bully", "store", "groups")
 FIXED = {"raft": 1500, "bully": 3000, "store": 500, "groups": 500}
+UNHURRIED = ("--seconds", 600, "--patience", 60)  # shrinking ends by itself, also on a busy machine
 
 
-def campaign(program, protocol, *more, limit=120):
+def campaign(program, protocol, *more, limit=LIMIT_SECONDS):
     return program.run("fuzz", protocol, "--no-write", "--json", *more, limit=limit)
 
 
@@ -57,7 +58,7 @@ def fresh_seeds(program, checks, seconds):
     for protocol in PROTOCOLS:
         minutes = seconds / 60 / len(PROTOCOLS)
         answer = campaign(program, protocol, "--minutes", f"{minutes:.3f}", "--jobs", 2,
-                          limit=seconds * 4 + 60)
+                          limit=seconds * 4 + LIMIT_SECONDS)
         told = answer.json()
         print(f"{protocol}: fresh seeds {told.get('first_seed')}..{told.get('last_seed')}, "
               f"{told.get('runs_per_s', 0):.0f} runs/s", flush=True)
@@ -87,7 +88,7 @@ def drawn_scenarios(program, checks):
 def deaths(program, checks):
     with tempfile.TemporaryDirectory() as folder:
         answer = program.run("fuzz", "raft", "--seeds", "1..60", "--jobs", 2, "--dies-at", 7,
-                             "--hangs-at", 20, "--patience", 2, "--out", folder)
+                             "--hangs-at", 20, "--patience", 10, "--out", folder)
         checks.equal(answer.code, 1, "a run that dies or hangs is a finding", answer)
         checks.that("seed 7: died: signal 6" in answer.out, "a death is told", answer.out)
         checks.that("seed 20: hung" in answer.out, "a hang is told", answer.out)
@@ -122,7 +123,7 @@ def interrupted(program, checks):
     while process.poll() is None and not catches_interrupts(process) and time.monotonic() < deadline:
         time.sleep(0.01)
     process.send_signal(signal.SIGINT)
-    answer = answer_of(process, 60)
+    answer = answer_of(process)
     checks.equal(answer.code, 130, "an interrupted campaign exits with 130", answer)
     checks.that("verdict: interrupted " in answer.out, "an interrupted campaign does not report a pass", answer)
 
@@ -135,7 +136,7 @@ def shrinking(program, checks):
                            ("more_than_once", "linearizability")):
             small, again = pathlib.Path(folder) / "small.json", pathlib.Path(folder) / "again.json"
             story = SCENARIOS / "raft" / f"{name}.json"
-            answer = program.run("shrink", story, "--out", small, "--json")
+            answer = program.run("shrink", story, "--out", small, "--json", *UNHURRIED)
             told = answer.json()
             checks.equal(answer.code, 0, f"{name}: it is shrunk", answer)
             checks.equal(told.get("rule"), rule, f"{name}: the same rule breaks")
@@ -143,7 +144,7 @@ def shrinking(program, checks):
                         f"{name}: little is left", told)
             run = program.run("run", small, "--fabric", "loop", "--no-write", "--quiet")
             checks.equal(run.code, 0, f"{name}: what is written expects the rule to break", run)
-            program.run("shrink", small, "--out", again, "--jobs", 2)
+            program.run("shrink", small, "--out", again, "--jobs", 2, *UNHURRIED)
             checks.equal(again.read_text(), small.read_text(), f"{name}: it cannot be shrunk again")
         sound = SCENARIOS / "raft" / "leader_partitioned.json"
         checks.equal(program.run("shrink", sound, "--out", small).code, 2,

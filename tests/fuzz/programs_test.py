@@ -109,7 +109,7 @@ def main():
         (folder / "store.json").write_text(json.dumps(SCENARIO))
 
         def run(*arguments, cwd=folder):
-            return program.run(*arguments, cwd=cwd, limit=180)
+            return program.run(*arguments, cwd=cwd)
 
         finds_and_shrinks(run, folder, checks)
         controls_pass(run, checks)

@@ -25,7 +25,7 @@ def main():
     program = program_from_arguments("paper.py PROGRAM")
     checks = Checks()
     with tempfile.TemporaryDirectory() as out:
-        answer = program.run("sweep", STORY, "--out", out, "--quiet", limit=240)
+        answer = program.run("sweep", STORY, "--out", out, "--quiet")
         print(answer.last_line.replace(out, "OUT"))
         if not checks.equal(answer.code, 0, "the sweep passes", answer):
             return checks.finish()

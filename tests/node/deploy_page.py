@@ -68,7 +68,7 @@ def configure(change):
 def ask(member, path, token=None, source=""):
     """The status of an answer over HTTPS; 0 without one."""
     trust = ssl.create_default_context(cafile="/etc/lockstep/tls/authority.pem")
-    connection = http.client.HTTPSConnection(f"10.0.0.{member}:7000", timeout=10, context=trust, source_address=(source, 0))
+    connection = http.client.HTTPSConnection(f"10.0.0.{member}:7000", timeout=60, context=trust, source_address=(source, 0))
     with contextlib.closing(connection):
         try:
             connection.request("GET", path, headers={"Authorization": f"Bearer {token}"} if token else {})
@@ -92,12 +92,12 @@ def service(what, member=1, config=CONFIG):
             yield
         finally:
             node.terminate()
-            node.wait(20)
+            node.wait(60)
 
 
 def check_configuration(what):
     step = re.search(r"^2\. `(.*?)`", (DEPLOY / "README.md").read_text(), re.M).group(1)
-    said = subprocess.run(["sh", "-c", step], env=ROOTS, capture_output=True, text=True, timeout=20)
+    said = subprocess.run(["sh", "-c", step], env=ROOTS, capture_output=True, text=True, timeout=60)
     check(said.returncode == 0, f"{what}: the configuration is good", said)
 
 

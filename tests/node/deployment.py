@@ -28,7 +28,7 @@ class Manager:
         self.socket = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
         self.socket.bind(self.path)
 
-    def hear(self, seconds=20):
+    def hear(self, seconds=60):
         self.socket.settimeout(seconds)
         try:
             return self.socket.recv(4096).decode()
@@ -51,7 +51,7 @@ def start(program, manager, *words):
 
 def ended(process):
     try:
-        return process.wait(timeout=10)
+        return process.wait(timeout=60)
     except subprocess.TimeoutExpired:
         process.kill()
         return "none"
@@ -64,7 +64,7 @@ def check_notify(program, folder):
     node = start(program, manager, *words)
     check(said_ready(manager), "a node that has started says so")
     check(ask(f"127.0.0.1:{api}", "GET", "/livez").status == 200, "and answers by then")
-    with socket.create_connection(("127.0.0.1", peer), timeout=5):
+    with socket.create_connection(("127.0.0.1", peer), timeout=60):
         pass
     second = start(program, manager, *words)
     check(ended(second) == 75 and manager.hear(0.1) == "nothing", "one that cannot start says nothing", second)
@@ -111,7 +111,7 @@ def check_unwritable(program, folder):
     said_ready(manager)
     (data / "segment-00000003.tmp").mkdir()  # which the node cannot take away as it does a file
     until(lambda: node.poll() is not None or ask(f"127.0.0.1:{api}", "PUT", "/v1/kv/a", b"x" * 100_000).status == 0)
-    said = node.communicate(timeout=20)[1].decode()
+    said = node.communicate(timeout=60)[1].decode()
     check(node.returncode == 74 and "segment-00000003.tmp" in said, "it ends with 74 and says which file", (node.returncode, said[-300:]))
     manager.socket.close()
 
@@ -146,7 +146,7 @@ def check_certificates(folder):
     check(made.returncode == 0, "certificates are made", made)
     for node, names in ((1, ", IP Address:10.0.0.1, DNS:kv-1.example, IP Address:FD00:0:0:0:0:0:0:1, DNS:*.kv.example"), (2, "")):
         said = subprocess.run(["openssl", "x509", "-noout", "-ext", "subjectAltName", "-in", folder / f"tls/node-{node}.pem"],
-                              capture_output=True, text=True, timeout=20)
+                              capture_output=True, text=True, timeout=60)
         check(said.stdout.endswith(f" DNS:node-{node}{names}\n"), "each names its node, and the hosts that were given", said)
     for wrong in ("4=", "4=a,,b", "4=10.0.0.1:7000", "4=https://kv.example", "4=10.0.0.256", "4=10.0.1", "4=a\nb", "=a", "4=1::2::3"):
         said = certificates(folder / "tls", wrong)
@@ -157,7 +157,7 @@ def check_example(program, folder):
     """With the certificates of check_certificates() in place of a machine's."""
     example = folder / "lockstepd.json"
     example.write_text((DEPLOY / "lockstepd.example.json").read_text().replace("/etc/lockstep", str(folder)))
-    said = subprocess.run([program, "--config", example, "--check-config"], capture_output=True, text=True, timeout=20,
+    said = subprocess.run([program, "--config", example, "--check-config"], capture_output=True, text=True, timeout=60,
                           env=environment({"LOCKSTEP_AUTH_FIRST_TOKEN": "the-first-token-of-a-test"}))
     check(said.returncode == 0 and "insecure" not in said.stdout + said.stderr, "the example is a good configuration", said)
 

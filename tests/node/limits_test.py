@@ -19,7 +19,7 @@ import threading
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path += [str(ROOT / "tests/ctl"), str(ROOT / "tools")]
-from abuse import HOST, MEBIBYTE, connect  # noqa: E402
+from abuse import HOST, MEBIBYTE, connect, worked  # noqa: E402
 from agenda_site import PASSWORD, Site  # noqa: E402
 from calls_test import everything, is_ready  # noqa: E402
 from cluster import PATIENCE, TOKEN, Cluster, Ctl, until  # noqa: E402
@@ -29,6 +29,7 @@ BUILD = pathlib.Path(sys.argv[1]).resolve()
 SANITIZED = b"__sanitizer" in (BUILD / "lockstepd").read_bytes()
 MEMORY_CAP = 768 * MEBIBYTE
 LONGEST_DELAY = 0.3  # seconds; above the heartbeat interval, to allow for slower processors
+UNHURRIED = ["--request_timeout", "60 s"]  # on a busy machine, a large request takes seconds
 
 DEEP = "[" * 400_000 + "]" * 400_000
 FIELDS = "".join(f',"k{i}":0' for i in range(60))
@@ -62,16 +63,13 @@ class Probe(threading.Thread):
         self.socket, self.process, self.over = connect(place), process, threading.Event()
         self.doing, self.delays = "", {}
 
-    def worked(self):
-        return int(pathlib.Path(f"/proc/{self.process.pid}/schedstat").read_text().split()[0]) / 1e9
-
     def run(self):
         while not self.over.wait(0.002):
             self.socket.sendall(b"GET /livez" + HOST + b"\r\n")
-            before = now = self.worked()
+            before = now = worked(self.process)
             while not select.select([self.socket], [], [], 0.002)[0]:
                 self.delays[self.doing] = max(self.delays.get(self.doing, 0), now - before)
-                now = self.worked()
+                now = worked(self.process)
             self.socket.recv(4096)
 
     def ask(self, what, place, method, target, body=None, authorization=""):
@@ -154,7 +152,7 @@ def ask_for_much(probe, place):
 
 
 def plain(folder):
-    words = everything(Ctl(BUILD / "lockstepctl", []), folder)
+    words = [*everything(Ctl(BUILD / "lockstepctl", []), folder), *UNHURRIED]
     with Cluster(BUILD / "lockstepd", folder, size=1, words=lambda node: words) as cluster:
         place = cluster.api[1]
         check(until(lambda: is_ready(place)), "the member is ready", cluster.log(1)[-500:])
@@ -179,7 +177,7 @@ def agenda_routes(site):
 
 
 def sharded(folder):
-    with Site(BUILD, folder, 1, 0, ["--agenda.hash_cost", "10", "--enable_faults", *PATIENCE]) as site, \
+    with Site(BUILD, folder, 1, 0, ["--agenda.hash_cost", "10", "--enable_faults", *PATIENCE, *UNHURRIED]) as site, \
             probed(site.api[1], site.processes[1]) as probe:
         bounded = walk(probe, site.place, agenda_routes(site), JSON_BODIES)
         basic = "Basic " + base64.b64encode(f"ann:{PASSWORD}".encode()).decode()

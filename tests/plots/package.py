@@ -72,7 +72,7 @@ def check_page(checks, scratch, program):
         return
     sweep = names["sweep"]
     done = subprocess.run(["Rscript", ROOT / "plots/lockstep/means.R", sweep, "stable_leader_ms"],
-                          capture_output=True, text=True, timeout=60, check=True)
+                          capture_output=True, text=True, timeout=600, check=True)
     theirs = sorted([float(word) for word in line.split()[-3:]] for line in done.stdout.splitlines()[1:])
     ours = sorted(names["drawn"].table[["y", "low", "high"]].values.tolist())
     checks.that(np.allclose(theirs, ours, rtol=1e-5), "R finds the same means and intervals", done.stdout)

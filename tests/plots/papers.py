@@ -62,7 +62,7 @@ def check_figure_16(checks, scratch, program):
     # Who asks with a write of 15 ms in one piece splits far more votes: the measure tells it.
     words = [program.path, "sweep", raft_figure_16.SCENARIO, "--quiet", "--out", str(scratch / "slow"), "--set",
              "disk.latency=15 ms", "--set", "sweep.repeat=200"]
-    subprocess.run(words, cwd=ROOT, capture_output=True, timeout=120)
+    subprocess.run(words, cwd=ROOT, capture_output=True, timeout=600)
     slow = {"150": tables.read_whole(next((scratch / "slow").glob("*/runs.csv")))}
     checks.that(not all(row.within for row in raft_figure_16.rows(slow)), "another disk is not figure 16")
 
@@ -71,8 +71,7 @@ def check_split_votes(checks, scratch, program):
     """A few points in full; all of them are ./lockstep reproduce raft_split_votes."""
     sweep = ('sweep={"nodes": [5], "down": [[], ["n5"], ["n5","n4"]], "network.latency": ["50 ms", "200 ms"], '
              '"repeat": 10000}')
-    answer = program.run("sweep", raft_split_votes.SCENARIO, "--quiet", "--out", scratch, "--set", sweep,
-                         limit=200)
+    answer = program.run("sweep", raft_split_votes.SCENARIO, "--quiet", "--out", scratch, "--set", sweep)
     checks.equal(answer.code, 0, "60 000 elections", answer)
     rows = raft_split_votes.rows({"n5": tables.read_whole(next(scratch.glob("*/runs.csv")))})
     checks.equal(len(rows), 6, "three numbers of servers at two latencies")
@@ -209,7 +208,7 @@ def check_flood_reach(checks, scratch, program):
 def check_flood_strategies(checks, scratch, program):
     """On the grid; all graphs are ./lockstep reproduce flood_strategies."""
     words = [word for override in flood_strategies.SWEEPS["grid"] for word in ("--set", override)]
-    answer = program.run("sweep", flood_strategies.SCENARIO, "--quiet", "--out", scratch, *words, limit=200)
+    answer = program.run("sweep", flood_strategies.SCENARIO, "--quiet", "--out", scratch, *words)
     checks.equal(answer.code, 0, "180 searches", answer)
     found = {"grid": tables.read_whole(next(scratch.glob("*/runs.csv")))}
     rows = flood_strategies.rows(found)

@@ -10,7 +10,7 @@ import subprocess
 import sys
 
 from plots.command import perform
-from support import Answer
+from support import LIMIT_SECONDS, Answer
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
@@ -29,7 +29,7 @@ def call(*words, command="plot"):
     return Answer(code, out.getvalue(), err.getvalue())
 
 
-def call_apart(*words, command="plot", cwd=ROOT, limit=120):
+def call_apart(*words, command="plot", cwd=ROOT, limit=LIMIT_SECONDS):
     """As ./lockstep does."""
     done = subprocess.run([sys.executable, "-B", "-m", "plots", command, *map(str, words)], cwd=cwd,
                           env={**os.environ, "PYTHONPATH": str(ROOT)}, capture_output=True,

@@ -56,7 +56,7 @@ def check_fetching(checks, program, folder):
 
     def command(*words, **more):
         done = subprocess.run([sys.executable, "-B", ROOT / "tools/program.py", *words], cwd=folder, text=True,
-                              env=os.environ | environment | more, capture_output=True, timeout=60)
+                              env=os.environ | environment | more, capture_output=True, timeout=600)
         return done.returncode, done.stdout + done.stderr
 
     def refused(code, text, *words, **more):

@@ -34,7 +34,7 @@ def build(name, binary):
 
 def real_lines(binary, folder):
     return subprocess.run([binary], cwd=folder, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True,
-                          check=True, timeout=120).stdout.splitlines()
+                          check=True, timeout=600).stdout.splitlines()
 
 
 def log_lines(answer, folder, name):

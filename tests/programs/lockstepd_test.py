@@ -19,7 +19,7 @@ def main():
     for name, seeds in (("lockstepd", "1..2"), ("lockstepd_services", "3..4")):
         with tempfile.TemporaryDirectory() as folder:
             answer = program.run("fuzz", SCENARIOS / f"programs/{name}.json", "--seeds", seeds, "--twice", 0,
-                                 "--set", "duration=2500 ms", cwd=folder, limit=600)
+                                 "--set", "duration=2500 ms", cwd=folder)
         checks.equal((answer.code, answer.verdict().get("undecided")), (0, "0"), f"every seed of {name} passes",
                      answer.out + answer.err)
     return checks.finish()

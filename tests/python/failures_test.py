@@ -51,7 +51,7 @@ class Failures(Project):
 
     def test_an_exception_is_shrunk_whatever_its_message_and_event(self):
         self.on_ping("raise KeyError('x' * len(self.nodes))", nodes=5)
-        self.assertIn("after:  2 nodes", self.lockstep("shrink", "s.json"))
+        self.assertIn("after:  2 nodes", self.lockstep("shrink", "s.json", "--seconds=600"))
 
     def test_an_endless_loop_shows_where_it_is(self):
         self.environment["LOCKSTEP_STEP_TIMEOUT"] = "2 s"

@@ -114,7 +114,7 @@ class Options(Project):
         for rule in "later", "final":
             flags = "--set", f"config.broken=early {rule}", "--ignore", "early rule"
             found, = json.loads(self.fuzz(*flags, "--json", code=1))["firsts"]
-            small = json.loads(self.lockstep("shrink", found["file"], "--json"))
+            small = json.loads(self.lockstep("shrink", found["file"], "--json", "--seconds=600"))
             for file, code in (found["file"], 1), (small["file"], 0):
                 run = json.loads(self.lockstep("run", file, "--fabric", "loop", "--no-write", "--json", code=code))
                 self.assertEqual([one["rule"] for one in run["violations"]], [rule])

@@ -218,7 +218,7 @@ class Machines(Project):
         ring = (ROOT / "tools/new/python/ring_election.py").read_text()
         self.write("p.py", ring.replace("else:\n            self.start_election()", "else:\n            pass"))
         found = json.loads(self.lockstep("fuzz", "p.py", "--seeds", "1..50", "--stop-at", "1", "--json", code=1))
-        shrunk = json.loads(self.lockstep("shrink", found["firsts"][0]["file"], "--json", "--seconds", "200"))
+        shrunk = json.loads(self.lockstep("shrink", found["firsts"][0]["file"], "--json", "--seconds", "600"))
         self.assertEqual(shrunk["rule"], "greatest leads")
         self.assertLessEqual(shrunk["faults"], 2)
         self.write("p.py", ring)

@@ -40,7 +40,7 @@ class Project(unittest.TestCase):
                                          "LOCKSTEP_STEP_TIMEOUT": "60 s"}
 
     def tearDown(self):
-        deadline = time.monotonic() + 20
+        deadline = time.monotonic() + 60
         while processes_in(self.folder) and time.monotonic() < deadline:
             time.sleep(0.01)
         self.assertEqual(processes_in(self.folder), [], "processes were left behind")

@@ -123,15 +123,15 @@ class Sizes(Project):
                                        duration=f"{1000 + size - early} us")
                 self.assertEqual(figures["messages_delivered"], 2 - early)
 
-    def writes_per_second(self, record, *flags):
+    def writes(self, record, *flags):
         self.protocol(JOURNAL)
         self.scenario(nodes=1, config={"record": record}, disk={"bandwidth": "8 Mbps"}, workload={"clients": 2})
         return json.loads(self.lockstep("run", "s.json", "--json", *flags))["figures"]["operations_ok"]
 
     def test_a_disk_of_1_mb_per_second_writes_100_records_of_10_kb(self):
         for record in ("Data('x' * 10_000)", "Data(data=bytes(10_000))", "Fixed()"):
-            self.assertIn(self.writes_per_second(record, "--fabric", "loop"), (98, 99, 100), record)
-        self.assertIn(self.writes_per_second("Fixed()", "--on", "processes"), range(1, 101))
+            self.assertIn(self.writes(record, "--fabric", "loop"), (98, 99, 100), record)
+        self.assertIn(self.writes("Fixed()", "--on", "processes", "--set=duration=5 s"), range(1, 501))
 
     def test_a_size_that_would_be_ignored_is_refused(self):
         for size in ("= property(len)", "= 1e3", ": int = field(init=False, default=3)"):

@@ -55,7 +55,7 @@ def schema_accepts(validator, path):
 def program_accepts(program, path):
     command = [program, "validate", str(path)]
     run = subprocess.run(
-        command, cwd=SCENARIOS.parent, capture_output=True, text=True, timeout=60
+        command, cwd=SCENARIOS.parent, capture_output=True, text=True, timeout=600
     )
     if run.returncode not in (0, 65):
         output = run.stdout + run.stderr

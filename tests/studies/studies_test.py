@@ -43,7 +43,7 @@ def built_checkout(folder, program, draws):
 
 def study(folder, name, *more):
     return subprocess.run([folder / "tools/study.sh", name, "--set", "sweep.repeat=5", *SMALLER.get(name, []), *more],
-                          cwd=folder, capture_output=True, text=True, timeout=200)
+                          cwd=folder, capture_output=True, text=True, timeout=600)
 
 
 def check_studies(checks, folder, draws):

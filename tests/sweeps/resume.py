@@ -19,7 +19,7 @@ from support import answer_of, end, in_parallel, program_from_arguments
 
 LONG = (ROOT / "scenarios/raft/paper_wan_elections.json", "--set", "sweep.repeat=3000", "--quiet")
 LONG_NAME = "raft-paper_wan_elections"
-PATIENCE_SECONDS = 60
+PATIENCE_SECONDS = 600
 
 
 def shard_files(home):
@@ -103,7 +103,7 @@ def check_any_order(checks, program, expected):
         random.Random(1).shuffle(order)
         answers = in_parallel(lambda shard: subprocess.run(
             ["sh", place / "script"], env={**os.environ, "SLURM_ARRAY_TASK_ID": str(shard)},
-            stdin=subprocess.DEVNULL, capture_output=True, timeout=60), order)
+            stdin=subprocess.DEVNULL, capture_output=True, timeout=600), order)
         checks.that(all(one.returncode == 0 and not one.stdout + one.stderr for one in answers),
                     "the script of a task performs its shard and says nothing", answers[0])
         told = program.run("sweep", folder, "--status", env=env)
