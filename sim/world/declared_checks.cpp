@@ -98,6 +98,17 @@ void list_assertions(const Expect& expect, CheckList& checks) {
   }
 }
 
+// The checker of linearizability sees only the operations on single keys, and may have seen none.
+void correct_reason_of_linearizability(Outcome& outcome) {
+  const auto entry = outcome.checks.entries().find("linearizability");
+  if (entry == outcome.checks.entries().end() || entry->second.reason != "no operation succeeded" ||
+      evidence_of(outcome).operations.value_or(0) == 0)
+    return;
+  outcome.checks.skipped(
+      "linearizability", "none of the successful operations is a plain read or write",
+      "add reads and writes to workload.mix, or set expect.linearizable to false");
+}
+
 }  // namespace
 
 bool is_guard(std::string_view rule) {
@@ -113,6 +124,7 @@ void list_declared_checks(const Scenario& scenario, const QuietChecks& quiet, Ru
   for (const std::string& rule : scenario.format->rules) {
     if (!is_guard(rule) && !outcome.checks.entries().contains(rule)) lister.list(rule);
   }
+  correct_reason_of_linearizability(outcome);
   if (quiet.has_unnamed_rules) lister.list_quiet("the rules of judge_quiet", quiet.liveness);
 }
 
