@@ -25,6 +25,12 @@ constexpr const char* session_script =
     R"sh(rm files.tar; mkdir nodes; echo "ready $SSH_CONNECTION"; echo "$d"; )sh"
     R"sh(read -r unwanted; tar -cf - -C nodes --exclude "$unwanted" .)sh";
 
+// Argument: the node program. ssh exits with 255 both for a broken connection and for a command
+// that a signal has ended, so a shell stays to turn the node's end into another exit code.
+constexpr const char* node_script =
+    R"sh(exec 3>&2 2>/dev/null; (exec 2>&3 3>&-; exec {} --controlled); s=$?; )sh"
+    R"sh(exit $((s == 255 ? 254 : s)))sh";
+
 std::string local_node_program(const Placement& placement) {
   std::string path = placement.program.empty() ? sibling(node_program) : placement.program;
   if (access(path.c_str(), X_OK) != 0)
@@ -80,7 +86,7 @@ Hosts::Hosts(const sim::Scenario& scenario, Placement placement,
     const auto& [host, process, directory, ssh_options] = session;
     const auto program = host.program.empty() ? directory + "/" + node_program : host.program;
     site.host = host.destination;
-    site.command = over_ssh(session, "exec " + remote_path(program) + " --controlled");
+    site.command = over_ssh(session, fmt::format(node_script, remote_path(program)));
     site.timeout = host.timeout;
     site.address = host.address;
     site.listen.host = host.listen.empty() ? host.address : host.listen;

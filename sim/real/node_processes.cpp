@@ -5,6 +5,7 @@
 #include <sys/random.h>
 
 #include <algorithm>
+#include <csignal>
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
@@ -201,15 +202,31 @@ bool NodeProcesses::has_ended(std::uint32_t n) const {
   return nodes_[n].process && !nodes_[n].process->is_open();
 }
 
+bool NodeProcesses::has_lost_contact(std::uint32_t n) {
+  if (hosts_.site_of(n).host.empty()) return false;
+  PipedProcess& ssh = *nodes_[n].process;
+  if (ssh.is_open() || ssh.timed_out()) return true;
+  const End end = ssh.wait();
+  // A node gets these signals when its session ends or its host shuts down.
+  for (const int signal : {SIGHUP, SIGKILL, SIGPIPE, SIGTERM}) {
+    if (end.code == 128 + signal) return true;
+  }
+  return end.code == 255 || end.signal != 0;
+}
+
 std::string NodeProcesses::trouble(std::uint32_t n) {
   PipedProcess& process = *nodes_[n].process;
   const Site& site = hosts_.site_of(n);
   if (process.is_open() || process.timed_out())
-    return fmt::format("{} did not respond within {}; look for an endless loop in its step{}",
-                       name_of(n), to_text(site.timeout),
-                       site.host.empty() ? "" : ", or raise timeout= on the host's line");
+    return fmt::format(
+        "{} did not respond within {}; look for an endless loop in its step{}", name_of(n),
+        to_text(site.timeout),
+        site.host.empty() ? "" : ", check the network, or raise timeout= on the host's line");
   const End end = process.wait();
   std::string reason = process.last_words();
+  if (has_lost_contact(n))
+    return fmt::format("the ssh session of {} ended with {}{}; check the host and the network",
+                       name_of(n), end.text(), reason);
   if (!site.host.empty() && !nodes_[n].listening && is_loader_error(reason))
     reason += fmt::format(
         "; install or build {} on that host, and name it with program= on the host's line",

@@ -46,6 +46,8 @@ class NodeProcesses {
   [[nodiscard]] Duration clock_offset(std::uint32_t node) const { return nodes_[node].offset; }
   // Describes a node that has ended or stays silent.
   [[nodiscard]] std::string trouble(std::uint32_t node);
+  // Whether the host or the connection to it may be the cause of that trouble.
+  [[nodiscard]] bool has_lost_contact(std::uint32_t node);
 
  private:
   struct Node {

@@ -38,6 +38,8 @@ Result run(const sim::Scenario& scenario, const Placement& placement,
     options.digest = false;
     options.real = &runner;
     result.outcome = sim::runner_of(scenario.protocol)(adapted, runner, options);
+    if (!runner.lost_contact().empty())
+      throw RunFailed("the run has no verdict, because " + runner.lost_contact());
     for (std::uint32_t n = 0; recorder && n < scenario.nodes; ++n)
       recorder->ended(processes.times(n));
     if (runner.time_stopped() >= seconds(1))

@@ -300,6 +300,9 @@ void Runner::refuse(const char* what) const {
 }
 
 void Runner::report_trouble(std::uint32_t n) {
+  // Also after a violation, because a silent connection makes the clients miss their deadlines.
+  if (!failed_ && lost_contact_.empty() && processes_.has_lost_contact(n))
+    lost_contact_ = processes_.trouble(n);
   if (can_check()) fail(n, processes_.trouble(n));
 }
 

@@ -51,6 +51,8 @@ class Runner final : public sim::Fabric, public sim::RealNodes {
 
   // The real time for which the time of the run has stood still.
   [[nodiscard]] Duration time_stopped() const { return time_stopped_; }
+  // How the contact with a host was lost, or an empty string. The World's verdict is void then.
+  [[nodiscard]] const std::string& lost_contact() const { return lost_contact_; }
 
  private:
   struct Node {
@@ -95,6 +97,7 @@ class Runner final : public sim::Fabric, public sim::RealNodes {
   std::optional<Instant> stopped_since_;  // by host_clock()
   Duration time_stopped_;
   bool failed_ = false;  // a node has ended, or its copy in the World is unusable
+  std::string lost_contact_;
   std::vector<Node> nodes_;
   std::map<std::uint64_t, InFlight> in_flight_;  // by tag
   bool calm_ = false;

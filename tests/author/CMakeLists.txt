@@ -27,6 +27,7 @@ lockstep_test(serve.huge full ALONE TIMEOUT 900 BUILDS lockstep lockstep-serve R
 lockstep_test(author.services default BUILDS ${both} RUN services_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.logins default BUILDS ${both} RUN logins_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.hosts default BUILDS ${both} PACKAGES hosts RUN hosts_test.py ${CMAKE_CURRENT_BINARY_DIR})
+lockstep_test(author.lost_hosts default WAITS BUILDS lockstep lockstep-serve PACKAGES hosts RUN lost_hosts_test.py ${CMAKE_BINARY_DIR})
 lockstep_test(author.built_in full ALONE BUILDS lockstep lockstep-serve PACKAGES hosts RUN built_in_test.py ${CMAKE_BINARY_DIR})
 lockstep_test(author.backends default BUILDS lockstep lockstep-serve lockstep-processes lockstepd
               RUN backends_test.py ${CMAKE_BINARY_DIR})
