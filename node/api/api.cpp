@@ -90,6 +90,7 @@ Api::Api(net::asio::io_context& io, const Config& config, StoreDriver& host, Gat
       watchers_(io, host.replica(), config.watches),
       critical_(leadership == nullptr ? nullptr : &services.find<ElectionService>()->election()),
       origin_policy_(config, look_up_with(io)),
+      forwarder_(io, config, host),
       pause_(std::move(pause)),
       started_(net::now()),
       started_at_(std::chrono::system_clock::now()),

@@ -15,6 +15,7 @@
 #include "net/http/server.hpp"
 #include "net/http/turns.hpp"
 #include "node/api/critical_actions.hpp"
+#include "node/api/forwarder.hpp"
 #include "node/api/groups_responses.hpp"
 #include "node/api/json_answer.hpp"
 #include "node/api/routes.hpp"
@@ -92,6 +93,7 @@ class Api final : public Streams {
   void read_guarded(Exchange& exchange);
   void list_guarded(Exchange& exchange);
   void write_guarded(Exchange& exchange);  // or deletes
+  void hand_over(Exchange& exchange);
   [[nodiscard]] std::string status_json() const;
   [[nodiscard]] std::string log_json(const net::HttpRequest& request) const;
   [[nodiscard]] std::string events_json(const net::HttpRequest& request) const;
@@ -241,6 +243,7 @@ class Api final : public Streams {
   std::deque<std::function<bool()>> ungranted_;  // guarded writes; each says whether it went on
   std::deque<std::function<bool()>> unnamed_;    // requests to a cluster that is being founded
   OriginPolicy origin_policy_;
+  Forwarder forwarder_;
   Pause pause_;
   std::function<net::HttpCounters()> counters_;
   Tracing* tracing_ = nullptr;  // null: no collector is named

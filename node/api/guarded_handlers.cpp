@@ -132,7 +132,7 @@ void Api::write_guarded(Exchange& exchange) {
   ElectionService* const part = election_for(exchange);
   if (part == nullptr || !may_guard(exchange, exchange.name, true)) return;
   net::HttpRequest& request = exchange.request;
-  const net::HttpAnswer& answer = exchange.answer;
+  const net::HttpAnswer answer = forwarder_.wrap(request, exchange.answer);
   const std::size_t most = part->election().machine_config().resource.bytes;
   if (exchange.name.empty() || exchange.name.size() + request.body.size() > most)
     return answer(answers::refused(
@@ -169,6 +169,11 @@ void Api::write_guarded(Exchange& exchange) {
         }
         return true;
       });
+}
+
+void Api::hand_over(Exchange& exchange) {
+  if (ElectionService* const part = election_for(exchange))
+    part->api().hand_over(forwarder_.wrap(exchange.request, exchange.answer));
 }
 
 void Api::run_guarded(kv::Guard guard, const net::HttpAnswer& answer) {

@@ -61,10 +61,7 @@ bool has_applied_own_log(const StoreDriver& driver) {
 bool Api::go_elsewhere(const Exchange& exchange) const {
   const net::HttpRequest& request = exchange.request;
   const NodeId leader = driver_.raft().leader();
-  // One address before all members may lead back here, so the leader is asked for the client.
-  const bool one_for_all = !config_.advertise.all.empty();
-  if (driver_.leads() || leader == nobody || one_for_all || request.parameter("forward") != nullptr)
-    return false;
+  if (driver_.leads() || leader == nobody || needs_forwarding(config_, request)) return false;
   if (!service().needs_leader() && !request.path.starts_with("/v1/admin/")) return false;
   for (const Member& member : driver_.members()) {
     if (member.id != leader) continue;

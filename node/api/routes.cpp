@@ -179,7 +179,7 @@ constexpr Route table[] = {
      [](Api& api, Exchange& e) { api.write_guarded(e); }},
     {"POST", "/v1/admin/hand_over", Caller::admin, no_body,
      "Make the elected leader resign in favour of another member",
-     [](ElectionService& hosted, Exchange& e) { hosted.api().hand_over(e.answer); }},
+     [](Api& api, Exchange& e) { api.hand_over(e); }},
     {"POST", "/v1/admin/vitals", Caller::admin, any_body, "Override the measured health metrics",
      [](ElectionService& hosted, Exchange& e) {
        e.answer(hosted.api().set_vitals(e.request.body));

@@ -56,18 +56,9 @@ bool lists_sharded_cluster(const Listing& listing) {
          has_groups(raft::ClusterId(std::strtoull(listing.cluster_id.c_str(), nullptr, 16)));
 }
 
-// The members' own authority signs members only, whose certificates need not name their addresses.
-std::optional<net::ClientTrust> trust_of(const Config& config) {
-  const HttpsConfig& https = config.https;
-  if (!https.enabled) return std::nullopt;
-  if (https.authority.empty() && config.tls)
-    return net::ClientTrust{config.tls->authority, https.certificate, https.key, "*"};
-  return net::ClientTrust{https.authority, https.certificate, https.key, ""};
-}
-
 net::HttpResult call_member(const Config& config, const net::HttpCall& call) {
   net::asio::io_context io;
-  net::HttpClient client(io, config.join->host, config.join->port, trust_of(config));
+  net::HttpClient client(io, config.join->host, config.join->port, trust_in_members(config));
   net::HttpResult answer;
   client.call(call, join_patience, [&](net::HttpResult result) {
     answer = std::move(result);
@@ -181,6 +172,15 @@ Joined learn_members(const Config& config, const std::string& key) {
 }
 
 }  // namespace
+
+// The members' own authority signs members only, whose certificates need not name their addresses.
+std::optional<net::ClientTrust> trust_in_members(const Config& config) {
+  const HttpsConfig& https = config.https;
+  if (!https.enabled) return std::nullopt;
+  if (https.authority.empty() && config.tls)
+    return net::ClientTrust{config.tls->authority, https.certificate, https.key, "*"};
+  return net::ClientTrust{https.authority, https.certificate, https.key, ""};
+}
 
 Joined join(const Config& config) {
   const bool logs_in = !config.join_as.empty() && config.join_key.empty();

@@ -5,9 +5,11 @@
 // logs in there first, and keeps the key that it is given as `join_key`.
 #pragma once
 
+#include <optional>
 #include <stdexcept>
 #include <string>
 
+#include "net/http/tls.hpp"
 #include "node/config/config.hpp"
 
 namespace lockstep::node {
@@ -22,6 +24,9 @@ struct Joined {
 struct NobodyToJoin : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
+
+// The certificates with which this member calls the API of another one. Nothing without HTTPS.
+[[nodiscard]] std::optional<net::ClientTrust> trust_in_members(const Config& config);
 
 // Blocks for some seconds at most. Throws NobodyToJoin, net::FileError, and ConfigError where that
 // cluster has no member of this id, or refuses the login.
