@@ -95,8 +95,8 @@ Identity::State Identity::read(std::uint32_t log, bool has_records) const {
     return state;
   } catch (const Json::exception&) {
     throw net::LogDamaged(path +
-                          ": the file is damaged; restore it, or start this node with an empty "
-                          "data directory so that it copies the data from the other members");
+                          ": the file is damaged; restore it, or treat the data directory as lost "
+                          "and start this node with an empty data directory");
   }
 }
 

@@ -20,6 +20,7 @@ lockstep_test(author.misspelt default RUN misspelt_test.py ${CMAKE_CXX_COMPILER}
 lockstep_test(author.byzantine default BUILDS protocol-lockstep RUN byzantine_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.nodes default BUILDS ${both} RUN nodes_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(serve.http default BUILDS lockstep-serve RUN http_test.py ${CMAKE_BINARY_DIR})
+lockstep_test(serve.directories default WAITS BUILDS lockstep-serve RUN directories_test.py ${CMAKE_BINARY_DIR})
 lockstep_test(serve.python default BUILDS lockstep lockstep-serve RUN serve_test.py ${CMAKE_BINARY_DIR} Python)
 lockstep_test(serve.cpp default BUILDS ${both} RUN serve_test.py ${CMAKE_CURRENT_BINARY_DIR} Cpp)
 lockstep_test(serve.go full BUILDS lockstep lockstep-serve PACKAGES go RUN serve_test.py ${CMAKE_BINARY_DIR} Go)

@@ -49,7 +49,7 @@ install(TARGETS lockstep_flags lockstep_core lockstep_command_line lockstep_json
         EXPORT Lockstep ARCHIVE DESTINATION lib/lockstep COMPONENT lockstep-dev)
 if(LOCKSTEP_NODE)
   install(TARGETS lockstep_serve lockstep_serve_main lockstep_asio lockstep_net_driver lockstep_net_journal lockstep_net_storage
-                  lockstep_net_http lockstep_net_transport lockstep_node_config lockstep_node_web
+                  lockstep_net_http lockstep_net_transport lockstep_node_config lockstep_node_membership lockstep_node_web
           EXPORT Lockstep ARCHIVE DESTINATION lib/lockstep COMPONENT lockstep-dev)
 endif()
 install(EXPORT Lockstep NAMESPACE Lockstep:: FILE LockstepTargets.cmake DESTINATION ${package} COMPONENT lockstep-dev)

@@ -4,7 +4,7 @@ list(FILTER serve EXCLUDE REGEX "/main\\.cpp$")
 add_library(lockstep_serve STATIC ${serve})
 target_link_libraries(lockstep_serve PUBLIC lockstep_results
                       PRIVATE lockstep_command_line lockstep_net_transport lockstep_net_storage lockstep_net_journal
-                              lockstep_node_config lockstep_node_web)
+                              lockstep_node_config lockstep_node_membership lockstep_node_web)
 target_precompile_headers(lockstep_serve REUSE_FROM node_headers)
 add_library(lockstep_serve_main STATIC main.cpp)
 target_link_libraries(lockstep_serve_main PUBLIC lockstep_serve)

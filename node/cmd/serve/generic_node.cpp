@@ -4,6 +4,7 @@
 
 #include "core/base/disk_watch.hpp"
 #include "sim/program/common/version.hpp"
+#include "sim/scenario/formats.hpp"
 #include "sim/world/encoded_events.hpp"
 #include "sim/world/registry.hpp"
 
@@ -48,6 +49,7 @@ GenericNode::GenericNode(net::asio::io_context& io, const sim::Scenario& scenari
                options_.settings.wiped == 0 ? machine_->initial_records(self_)
                                             : std::vector<std::string>(),
                log),
+      guard_(make_guard()),
       transport_(
           io, transport_options(),
           [this](NodeId from, std::string_view envelope) { return receive(from, envelope); }, log),
@@ -57,7 +59,14 @@ GenericNode::GenericNode(net::asio::io_context& io, const sim::Scenario& scenari
   network_.links.resize(scenario.nodes);
 }
 
-net::TransportOptions GenericNode::transport_options() const {
+// A scenario wipes disks on purpose, and a protocol without records has nothing to lose.
+std::unique_ptr<DirectoryGuard> GenericNode::make_guard() const {
+  if (options_.emulates || !scenario_.format->has_records) return nullptr;
+  return std::make_unique<DirectoryGuard>(scenario_, self_, options_.settings.data, records_,
+                                          options_.replaces, log_);
+}
+
+net::TransportOptions GenericNode::transport_options() {
   net::TransportOptions transport;
   transport.cluster = options_.settings.cluster;
   transport.self = {self_, options_.settings.listen.host, options_.settings.listen.port};
@@ -68,7 +77,34 @@ net::TransportOptions GenericNode::transport_options() const {
     transport.retry_low = milliseconds(10);
     transport.retry_high = milliseconds(100);
   }
+  if (guard_) {
+    transport.introductions = {[this] { return guard_->introduction(); },
+                               [this](NodeId peer, const std::optional<std::string>& card) {
+                                 return judge(peer, card.value_or(""));
+                               }};
+  }
   return transport;
+}
+
+std::optional<std::string> GenericNode::judge(NodeId peer, const std::string& introduction) {
+  std::string refusal = guard_->judge(peer, introduction);
+  if (refusal.empty()) return std::nullopt;
+  // The peer sees this node's card only when this node dials, and must not serve in the meantime.
+  if (peer.value() <= scenario_.nodes &&
+      std::exchange(refused_[peer], introduction) != introduction)
+    net::asio::post(io_, [this, peer] { dial_again(peer); });
+  return refusal;
+}
+
+void GenericNode::dial_again(NodeId peer) {
+  std::vector<net::Peer> others = peers_;
+  std::erase_if(others, [peer](const net::Peer& other) { return other.id == peer; });
+  transport_.set_peers(others);
+  transport_.set_peers(peers_);
+}
+
+std::string_view GenericNode::exclusion() const {
+  return guard_ ? guard_->exclusion() : std::string_view();
 }
 
 bool GenericNode::is_connected() const {
@@ -79,6 +115,7 @@ bool GenericNode::is_connected() const {
 NodeStatus GenericNode::status() const {
   NodeStatus status = counts_;
   status.node = self_;
+  status.exclusion = exclusion();
   status.role = machine_->role();
   status.peers = transport_.status();
   for (net::PeerStatus& peer : status.peers) {
@@ -106,12 +143,12 @@ Instant GenericNode::now() const {
 }
 
 void GenericNode::apply(const real::Connect& connect) {
-  std::vector<net::Peer> peers;
+  peers_.clear();
   NodeId id;
   for (const real::Address& member : connect.members) {
-    if (++id != self_) peers.push_back({id, member.host, member.port});
+    if (++id != self_) peers_.push_back({id, member.host, member.port});
   }
-  transport_.set_peers(peers);
+  transport_.set_peers(peers_);
 }
 
 void GenericNode::apply(const real::Start& start) {
@@ -179,6 +216,7 @@ void GenericNode::apply(const real::ResumeTime& resume) {
 }
 
 bool GenericNode::receive(NodeId from, std::string_view bytes) {
+  if (from != self_ && !exclusion().empty()) return true;
   Envelope envelope;
   if (!wire::decode_into(bytes, envelope)) return false;
   if (LargeMessages::is_part(envelope)) {
@@ -346,7 +384,7 @@ real::Fate GenericNode::send(Instant at, const sim::EncodedEffect& effect) {
     wire::encode(Envelope{fate.tag + copy, fate.due[copy], effect.bytes}, bytes);
     if (effect.to == self_) {
       receive(self_, bytes);
-    } else {
+    } else if (exclusion().empty()) {
       large_messages_.send(effect.to, std::move(bytes));
     }
   }

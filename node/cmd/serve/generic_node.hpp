@@ -16,6 +16,7 @@
 #include "net/journal/journal_writer.hpp"
 #include "net/transport/transport.hpp"
 #include "node/cmd/serve/cpu_meter.hpp"
+#include "node/cmd/serve/directory_guard.hpp"
 #include "node/cmd/serve/emulation.hpp"
 #include "node/cmd/serve/large_messages.hpp"
 #include "node/cmd/serve/monitoring.hpp"
@@ -37,8 +38,9 @@ struct NodeOptions {
   real::Configure settings;  // without a journal if settings.journal is empty
   std::uint64_t journal_bytes = net::JournalOptions().max_bytes;
   std::optional<net::TlsFiles> tls;
-  bool emulates = false;      // apply the scenario's network and disk
-  CpuMeter* meter = nullptr;  // times the steps and syncs
+  bool emulates = false;           // apply the scenario's network and disk
+  CpuMeter* meter = nullptr;       // times the steps and syncs
+  std::vector<FolderId> replaces;  // as in DirectoryCard
 };
 
 class GenericNode {
@@ -50,6 +52,8 @@ class GenericNode {
   [[nodiscard]] NodeId id() const { return self_; }
   [[nodiscard]] std::uint16_t port() const { return transport_.port(); }
   [[nodiscard]] bool is_connected() const;
+  // Why the node must not serve clients, or an empty string.
+  [[nodiscard]] std::string_view exclusion() const;
   // REQUIRES: the node has started.
   [[nodiscard]] NodeStatus status() const;
   // The event for the verb of a Tell action. Throws std::runtime_error if that is no plain request.
@@ -81,7 +85,10 @@ class GenericNode {
   // The time at which the next work of a kind is due, and the function that does it.
   using Work = std::pair<Instant, void (GenericNode::*)()>;
 
-  [[nodiscard]] net::TransportOptions transport_options() const;
+  [[nodiscard]] std::unique_ptr<DirectoryGuard> make_guard() const;
+  [[nodiscard]] net::TransportOptions transport_options();
+  [[nodiscard]] std::optional<std::string> judge(NodeId peer, const std::string& introduction);
+  void dial_again(NodeId peer);
   [[nodiscard]] Instant now() const;
   bool receive(NodeId from, std::string_view envelope);
   [[nodiscard]] std::optional<Work> next_work() const;
@@ -105,6 +112,9 @@ class GenericNode {
   net::Log& log_;
   const std::unique_ptr<sim::EncodedMachine> machine_;
   RecordStore records_;
+  const std::unique_ptr<DirectoryGuard> guard_;  // may be null
+  std::vector<net::Peer> peers_;
+  std::map<NodeId, std::string> refused_;  // each peer's latest introduction that was refused
   net::Transport transport_;
   LargeMessages large_messages_;
   net::Alarm alarm_;

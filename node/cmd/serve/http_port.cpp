@@ -163,6 +163,7 @@ std::optional<net::HttpResponse> HttpPort::submit(const net::HttpRequest& reques
       return refusal_response(400, "the only parameter is wait=false; put arguments in the body");
     waits = value == "true";
   }
+  if (!node_.exclusion().empty()) return refusal_response(503, node_.exclusion());
   if (pending_.size() >= most_pending_requests) {
     return with_header(refusal_response(503, "too many requests wait for a reply; try again later"),
                        "Retry-After", "1");

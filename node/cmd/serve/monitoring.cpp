@@ -12,6 +12,7 @@ namespace {
 
 // Empty if the node is ready.
 std::string obstacle_of(const NodeStatus& status, const sim::Scenario& scenario) {
+  if (!status.exclusion.empty()) return status.exclusion;
   if (status.is_disk_stalled) return "a write to the log does not finish; check the disk";
   const hosted::Definition* const definition = hosted::definition_of(scenario);
   const bool needs_majority =

@@ -18,6 +18,7 @@ struct NodeStatus {
   NodeId node;
   sim::EncodedRole role = {};
   std::vector<net::PeerStatus> peers = {};
+  std::string exclusion = {};  // as in DirectoryGuard
   bool is_disk_stalled = false;
   std::uint64_t steps = 0, recovered_records = 0, written_records = 0, log_bytes = 0;
   node::Histogram sync_times = {};

@@ -52,6 +52,7 @@ real::Address read_address(const std::string& text) {
 }
 
 real::Connect read_members(const std::string& text) {
+  if (text.empty()) throw BadValue("expected HOST:PORT of every node, separated by commas");
   real::Connect all;
   std::istringstream list(text);
   for (std::string member; std::getline(list, member, ',');) {
@@ -61,6 +62,23 @@ real::Connect read_members(const std::string& text) {
     all.members.push_back(address);
   }
   return all;
+}
+
+// An unset variable in a script must not silently switch a protection off.
+command_line::Value not_empty(std::string& to) {
+  return command_line::read_by([&to](const std::string& text) {
+    if (text.empty()) throw BadValue("expected a value that is not empty");
+    to = text;
+  });
+}
+
+command_line::Value directory_ids(std::vector<FolderId>& to) {
+  command_line::Value value = command_line::read_by([&to](const std::string& text) {
+    if (to.size() == 8) throw BadValue("expected at most 8 directories");
+    to.emplace_back(text == "unknown" ? 0 : command_line::read_whole(text, 1, UINT32_MAX));
+  });
+  value.repeats = true;
+  return value;
 }
 
 struct Flags {
@@ -75,6 +93,7 @@ struct Flags {
   HttpSettings http;
   std::string token_file;
   net::ServerCertificate https;
+  bool requires_data = false;
   bool needs_http = false;  // one of the port's flags was given
 };
 
@@ -190,6 +209,11 @@ int serve(const Flags& flags) {
   StderrLog log(net::Level::info);
   ClientOptions clients = flags.clients;
   clients.http = read_http(flags, scenario.nodes, log);
+  if (flags.requires_data && !has_log(settings.data)) {
+    throw net::StorageFailed(settings.data +
+                             ": there is no log; check the path and that the disk is mounted, or "
+                             "omit --require-data for the first start");
+  }
   run_standalone(scenario, options, flags.members, clients, console.output(), log);
   return 0;
 }
@@ -211,15 +235,16 @@ void add_client_flags(command_line::Word& word, Flags& flags) {
               flags.http.members = read_members(text).members;
             }),
             "HTTP address of every node in order, for redirects to the leader");
-  word.flag("--http-token-file FILE", flags.token_file,
+  word.flag("--http-token-file FILE", not_empty(flags.token_file),
             "token that HTTP clients must send; required unless the address is a loopback address");
   word.flag("--http-timeout DURATION", read_by([&flags](const std::string& text) {
               flags.http.timeout = read_timeout(text);
               flags.needs_http = true;
             }),
             "how long an HTTP request waits for its reply (default: 10 s)");
-  word.flag("--https-certificate FILE", flags.https.certificate, "certificate of the HTTP port");
-  word.flag("--https-key FILE", flags.https.key, "private key of that certificate");
+  word.flag("--https-certificate FILE", not_empty(flags.https.certificate),
+            "certificate of the HTTP port");
+  word.flag("--https-key FILE", not_empty(flags.https.key), "private key of that certificate");
 }
 
 int read_command_line(int argc, char** argv) {
@@ -237,24 +262,32 @@ int read_command_line(int argc, char** argv) {
             read_by([&](const std::string& text) { flags.members = read_members(text); }),
             "HOST:PORT of every node in order, separated by commas")
       .required = true;
-  word.flag("--data DIR", settings.data, "directory of the write-ahead log").required = true;
+  word.flag("--data DIR", not_empty(settings.data), "directory of the write-ahead log").required =
+      true;
+  word.flag("--require-data", flags.requires_data, "refuse to start with an empty data directory");
+  word.flag("--replaces ID", directory_ids(flags.node.replaces),
+            "make the peers accept this data directory in place of a lost one, at the risk of lost "
+            "writes; may be repeated");
   word.flag("--listen HOST:PORT",
             read_by([&](const std::string& text) { settings.listen = read_address(text); }),
             "address to listen on (default: this node's entry in --members)");
-  word.flag("--cluster NAME", settings.cluster,
+  word.flag("--cluster NAME", not_empty(settings.cluster),
             "refuse nodes and data of other clusters (default: the protocol's name)");
   word.flag("--set PATH=VALUE", flags.overrides, "override a scenario value; may be repeated");
-  word.flag("--journal DIR", settings.journal,
+  word.flag("--journal DIR", not_empty(settings.journal),
             "record the node's inputs for lockstep replay; a journal is as secret as the data");
   word.flag("--journal-bytes N",
             within(flags.node.journal_bytes, net::JournalOptions::least_bytes, INT64_MAX),
             "maximum size of the journal");
-  word.flag("--secret-key FILE", flags.secret_key,
+  word.flag("--secret-key FILE", not_empty(flags.secret_key),
             "this node's Ed25519 key, for a Byzantine protocol; a journal includes it");
-  word.flag("--public-keys DIR", flags.public_keys, "directory with the public keys of all nodes");
-  word.flag("--tls-certificate FILE", flags.tls.certificate, "certificate with the name node-<id>");
-  word.flag("--tls-key FILE", flags.tls.key, "private key of that certificate");
-  word.flag("--tls-authority FILE", flags.tls.authority, "authority that signed all certificates");
+  word.flag("--public-keys DIR", not_empty(flags.public_keys),
+            "directory with the public keys of all nodes");
+  word.flag("--tls-certificate FILE", not_empty(flags.tls.certificate),
+            "certificate with the name node-<id>");
+  word.flag("--tls-key FILE", not_empty(flags.tls.key), "private key of that certificate");
+  word.flag("--tls-authority FILE", not_empty(flags.tls.authority),
+            "authority that signed all certificates");
   add_client_flags(word, flags);
   word.runs([&] { return serve(flags); });
   return command_line::start(word, argc, argv);

@@ -1,7 +1,10 @@
 #include "node/cmd/serve/record_store.hpp"
 
+#include <algorithm>
+
 #include "core/wire/frame.hpp"
 #include "core/wire/log_record.hpp"
+#include "net/storage/segment.hpp"
 
 namespace lockstep::serve {
 namespace {
@@ -15,9 +18,22 @@ constexpr std::uint64_t segment_bytes = 1 << 20;
 
 }  // namespace
 
+bool has_log(const std::string& directory) {
+  const auto is_segment = [](const std::string& name) {
+    return net::storage::segment_number(name).has_value();
+  };
+  try {
+    return net::real_files().exists(directory) &&
+           std::ranges::any_of(net::real_files().list(directory), is_segment);
+  } catch (const net::FileError& error) {
+    throw net::StorageFailed(std::string(error.what()) + "; check --data and its permissions");
+  }
+}
+
 RecordStore::RecordStore(const std::string& directory, const std::string& cluster, NodeId node,
                          const std::vector<std::string>& initial, net::Log& log)
-    : store_(net::real_files(),
+    : had_log_(has_log(directory)),
+      store_(net::real_files(),
              {.folder = directory,
               .cluster = cluster,
               .node = node,

@@ -13,11 +13,18 @@
 
 namespace lockstep::serve {
 
+[[nodiscard]] bool has_log(const std::string& directory);
+
 class RecordStore {
  public:
   // An empty log is first filled with `initial`.
   RecordStore(const std::string& directory, const std::string& cluster, NodeId node,
               const std::vector<std::string>& initial, net::Log& log);
+
+  [[nodiscard]] std::uint32_t salt() const { return store_.salt(); }
+  // These two describe the directory before it was opened.
+  [[nodiscard]] bool had_log() const { return had_log_; }
+  [[nodiscard]] bool had_records() const { return store_.earlier_records() > 0; }
 
   [[nodiscard]] std::vector<std::string> take_recovered() { return std::move(recovered_); }
   void append(std::string_view record);
@@ -42,6 +49,7 @@ class RecordStore {
   // Counts a record that ends with this entry, from 1 at the first recovered entry.
   void count_record(std::uint64_t last_entry);
 
+  const bool had_log_;
   net::LogStore store_;
   std::vector<std::string> recovered_;
   std::uint64_t first_number_;  // of the first recovered entry, over the life of the log

@@ -91,6 +91,7 @@ class StandaloneNode final : private StepObserver {
   void request(std::string_view line) {
     std::string event;
     ++last_request_;
+    if (!node_.exclusion().empty()) return report(std::string(node_.exclusion()));
     try {
       if (line.size() > clients_.request_bytes) {
         throw std::runtime_error(fmt::format("the line is longer than {} bytes; send less at once",
