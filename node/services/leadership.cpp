@@ -62,7 +62,7 @@ void Leadership::end_of_burst() {
   const auto next = one_leader_.appointed(now, seen);
   if (messages_ != nullptr && std::exchange(appointed_, next) != next) messages_->appoint(next);
   if (messages_ != nullptr && messages_->may_lead() && one_leader_.announces(now, seen))
-    driver_.announce({});
+    driver_.announce(LeadsLog{});
   tell(now);
 }
 
