@@ -380,6 +380,7 @@ foreach(script backup election fencing file_network files groups guests members 
   cluster_test(node.${script} default node/${script}_test.py)
 endforeach()
 cluster_test(node.slow_link default node/slow_link_test.py)
+cluster_test(node.message_promises default node/message_promises_test.py)
 cluster_test(node.downloads default node/downloads_test.py)
 cluster_test(node.reshape default node/reshape_test.py)
 cluster_test(node.forwarding default node/forwarding_test.py)

@@ -70,7 +70,7 @@ struct Shown {
   static constexpr void fields(auto& self, auto&& visit) { visit("stamp", self.stamp); }
   friend bool operator==(const Shown&, const Shown&) = default;
 };
-// Two stamps of one message met: the smaller one stays.
+// Two stamps of one message met, and only one of them is shown.
 struct Merged {
   Stamp kept;
   Stamp dropped;

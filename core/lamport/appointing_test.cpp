@@ -43,11 +43,11 @@ TEST_CASE("posts wait for a dead appointed leader, and go on at once when it is 
   network.run_for(seconds(2));
   CHECK(network.posted.empty());
   appoint_everywhere(network, std::nullopt);
-  network.run_for(milliseconds(20));
+  network.run_for(milliseconds(40));  // three round trips, two of them for the term
   CHECK(network.posted.at(origin).node == NodeId(2));
 }
 
-TEST_CASE("a leader that has missed a message stamps after it only if the client sends its time") {
+TEST_CASE("a leader that has missed a message stamps after it whether or not it is told the time") {
   for (const bool sends_time : {false, true}) {
     MiniNetwork network = three_that_have_elected();
     network.cut = [](NodeId from, NodeId to) { return from == NodeId(1) || to == NodeId(1); };
@@ -61,7 +61,7 @@ TEST_CASE("a leader that has missed a message stamps after it only if the client
     appoint_everywhere(network, NodeId(1));
     const Origin second = network.post(NodeId(1), 11, sends_time ? earlier.time : LamportTime());
     network.run_for(seconds(2));
-    CHECK((network.posted.at(second) > earlier) == sends_time);
+    CHECK(network.posted.at(second) > earlier);
     CHECK(network.agree());
   }
 }

@@ -21,22 +21,23 @@ constexpr Backlog backlogs[] = {{100'000'000, 60'000, 300},
                                 {125'000, 500, 5000},
                                 {16'000, 60'000, 200}};
 
-MiniNetwork started_network(Mode mode, const Backlog& backlog) {
+MiniNetwork started_network(Mode mode, const Backlog& backlog, std::uint64_t seed = 1) {
   Config config;
   config.mode = mode;
   config.patience = seconds(3600);
-  MiniNetwork network(3, config, 1);
+  MiniNetwork network(3, config, seed);
   network.text_bytes = backlog.text_bytes;
   network.start_all();
   network.run_for(seconds(1));
   return network;
 }
 
-void expect_one_copy(Mode mode, NodeId away, const Backlog& backlog) {
+void expect_one_copy(Mode mode, NodeId away, const Backlog& backlog, std::uint64_t seed = 1) {
+  CAPTURE(seed);
   CAPTURE(away.value());
   CAPTURE(backlog.bytes_a_second);
   CAPTURE(backlog.text_bytes);
-  MiniNetwork network = started_network(mode, backlog);
+  MiniNetwork network = started_network(mode, backlog, seed);
   network.crash(away);
   network.run_for(seconds(1));
   const NodeId others[] = {NodeId(2), NodeId(4 - away.value())};
@@ -56,6 +57,11 @@ TEST_CASE("a follower, a leader and a multicast member get about one copy of the
     expect_one_copy(Mode::replicated, NodeId(3), backlog);
     expect_one_copy(Mode::multicast, NodeId(1), backlog);
   }
+}
+
+TEST_CASE("a backlog travels about once although its sender changes on the way") {
+  for (std::uint64_t seed = 1; seed <= 30; ++seed)
+    expect_one_copy(Mode::replicated, NodeId(3), {125'000, 60'000, 60}, seed);
 }
 
 TEST_CASE("posts that wait for a slow link are forwarded about once") {

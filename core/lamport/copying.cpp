@@ -16,21 +16,27 @@ void postpone_request(Peers::Peer& peer, Instant now, std::size_t duplicate_byte
 
 }  // namespace
 
-void Lamport::hear(Instant now, NodeId from, const Holding& holding) {
+void Lamport::hear(Turn turn, NodeId from, const Holding& holding) {
   if (roster_.names_folders()) return;  // whose folder holds that is not said
   has_heard_ = true;
   peers_.heard(from, holding, false);
-  heard(now, from, {holding.time, holding.stamped}, holding.asks);
+  const std::size_t own = self_.value() - 1;
+  hear_status(turn, from, holding.time, holding.stamped,
+              own < holding.numbers.size() ? holding.numbers[own] : Number());
+  heard(turn.now, from, {holding.time, holding.stamped}, holding.asks);
 }
 
 // Who has gone on to a later roster has handed over what it held: what it takes after that must not
 // count towards a majority of this one.
-void Lamport::hear(Instant now, NodeId from, const MemberHolding& holding) {
-  if (holding.roster > roster_.number) return;
+void Lamport::hear(Turn turn, NodeId from, const MemberHolding& holding) {
+  if (holding.roster > roster_.number)
+    return hear_status(turn, from, holding.time, holding.stamped, std::nullopt);
   has_heard_ = true;
   peers_.heard(from, holding, false);
-  peers_[from].heard = now;
-  heard(now, from, holding.stream == nobody ? Promise() : Promise{holding.time, holding.stamped},
+  peers_[from].heard = turn.now;
+  hear_status(turn, from, holding.time, holding.stamped, count_of(holding.held, stream_));
+  heard(turn.now, from,
+        holding.stream == nobody ? Promise() : Promise{holding.time, holding.stamped},
         holding.asks);
 }
 
@@ -46,13 +52,16 @@ void Lamport::heard(Instant now, NodeId from, Promise promise, bool asks) {
 void Lamport::take(Turn turn, NodeId from, const MemberCopies& copies) {
   if (!roster_.names_folders() || !holds_copies()) return;
   if (std::holds_alternative<Multicast>(mode_) && copies.roster != roster_.number) return;
-  for (const auto& [stream, upto] : copies.dropped)
-    to_pass_[stream] = std::max(to_pass_[stream], upto);
-  pass_over();
+  if (!copies.dropped.empty()) {
+    peers_[from].owed = true;
+    hear_dropped(copies.dropped, note_in(copies.entries).value_or(Note()));
+    if (is_note(copies.entries)) return;
+  }
   take(turn, from, copies.time, copies.entries);
 }
 
 void Lamport::take(Turn turn, NodeId from, LamportTime told, const std::vector<Entry>& entries) {
+  if (const auto note = note_in(entries)) return hear_note(from, *note);
   peers_[from].owed = true;
   if (entries.empty()) return answer_probe(from);
   if (from == source_) source_heard_ = turn.now;
@@ -128,8 +137,10 @@ Stamp Lamport::last_stamp(NodeId stream) const {
 // Says what this node holds, to those that send to it or wait for its clock, and asks for what it
 // lacks.
 void Lamport::tick(Turn turn) {
+  review_versions(turn);
   review_standing(turn);
   ask_for_gaps(turn);
+  spread_committed(turn.now);
   const bool all = leads() || std::holds_alternative<Multicast>(mode_);
   for (const NodeId peer : others_) {
     if (leads() && rank_of(peer) == nobody) send(peer, Election{{}, bully::Heartbeat{}});
@@ -143,13 +154,16 @@ void Lamport::tick(Turn turn) {
 void Lamport::say_holding(NodeId to, bool asks) {
   if (!is_bound()) return;  // everybody is told when it is
   peers_[to].owed = last_durable_ < peers_[to].owed_upto;
-  if (roster_.names_folders())
-    return send(to, MemberHolding{{}, roster_.number, folder_, stream_, log_.durable(), {}, asks});
-  Holding holding;
-  for (NodeId node(1); node <= roster_.voters.back().node; ++node)
-    holding.numbers.push_back(log_.durable(node));
-  holding.asks = asks;
-  send(to, std::move(holding));
+  const Number status = supports_terms() ? status_for(to) : Number();
+  if (roster_.names_folders()) {
+    send(to, MemberHolding{{}, roster_.number, folder_, stream_, log_.durable(), status, asks});
+  } else {
+    Holding holding{{}, {}, status, asks};
+    for (NodeId node(1); node <= roster_.voters.back().node; ++node)
+      holding.numbers.push_back(log_.durable(node));
+    send(to, std::move(holding));
+  }
+  negotiate(to);
 }
 
 }  // namespace lockstep::lamport

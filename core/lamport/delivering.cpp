@@ -27,17 +27,17 @@ void Lamport::deliver(Out& out) {
   if (multicast.unshown.empty()) return;
   if (roster_.names_folders() ? !multicast.flushed : !votes()) return;
   LamportTime passed = clock_.time();
-  const auto stream_of = [&](NodeId node) {
+  const auto stream_by = [&](NodeId node) {
     return roster_.names_folders() ? peers_[node].stream : node;
   };
   for (const Seat& voter : roster_.voters) {
     if (voter.node == self_) continue;
     if (held_by(voter) == nullptr) return;
-    passed = std::min(passed, multicast.passed[stream_of(voter.node)]);
+    passed = std::min(passed, multicast.passed[stream_by(voter.node)]);
   }
   const auto everybody_holds = [&](Place place) {
     for (const auto& [node, folder] : roster_.voters) {
-      const bool holds = node == self_ || stream_of(node) == place.first ||
+      const bool holds = node == self_ || stream_by(node) == place.first ||
                          peers_.held(node, place.first) >= place.second;
       if (!holds) return false;
     }
@@ -48,17 +48,22 @@ void Lamport::deliver(Out& out) {
     const auto next = multicast.unshown.begin();
     const Place place{next->first.node, next->second};
     if (next->first.time > passed || !everybody_holds(place)) return;
+    multicast.delivered = std::max(multicast.delivered, next->first);
     multicast.unshown.erase(next);
-    show(place, out);
-    answer_upto(place.first, place.second);
+    if (agreement_.committed.excludes(place.first, place.second)) continue;
+    const Entry& entry = log_.at(place.first, place.second);
+    answer_askers(entry.origin, show(place, out));
   }
 }
 
-void Lamport::show(Place place, Out& out) {
-  const Log::Outcome outcome = log_.show(place.first, place.second);
+// Returns the stamp under which the entry's message is shown.
+Stamp Lamport::show(Place place, Out& out) {
   const Stamp stamp = log_.at(place.first, place.second).stamp;
+  if (stamp <= log_.last_shown() && log_.order().contains(stamp)) return stamp;
+  const Log::Outcome outcome = log_.show(place.first, place.second);
   if (outcome.kept == stamp) out.emplace_back(Notify<Notice>{Shown{stamp}});
   if (outcome.dropped) out.emplace_back(Notify<Notice>{Merged{outcome.kept, *outcome.dropped}});
+  return outcome.kept;
 }
 
 }  // namespace lockstep::lamport

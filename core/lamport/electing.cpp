@@ -120,21 +120,22 @@ void Lamport::took_office(Turn turn) {
   peers_.forget();
   for (const NodeId peer : others_) say_holding(peer, false);
   for (const auto& [origin, post] : replicated.waiting.take_all())
-    stamp({nobody, post.id, origin}, post.text, turn.out);
+    take_post(turn, {nobody, post.id, origin}, post.text);
+  for (auto& [origin, post] : pending_) post.may_be_known = true;
   commit();
 }
 
 // Whoever posted here waits for the next leader; other nodes ask that one themselves.
 void Lamport::take_back_posts(Instant now) {
   auto& replicated = std::get<Replicated>(mode_);
-  for (const auto& [place, askers] : pending_) {
-    for (const Asker& asker : askers) {
-      if (asker.node != nobody) continue;
-      replicated.waiting.add(now, asker.id, asker.origin, log_.at(place.first, place.second).text);
+  for (const auto& [origin, post] : pending_) {
+    for (const Asker& asker : post.askers) {
+      if (asker.node == nobody) replicated.waiting.add(now, asker.id, origin, post.text);
     }
   }
   pending_.clear();
   askers_ = 0;
+  claim_.reset();
 }
 
 void Lamport::follow(Turn turn) {

@@ -27,9 +27,9 @@ void Fitness::persisted(Instant now, const Config& config, RecordSeq upto) {
   disk_.persisted(upto);
 }
 
-void Fitness::saw_leader(Instant now, bool is_self) {
+void Fitness::saw_leader(Instant now, bool is_needed) {
   led_ = now;
-  if (!is_self && std::exchange(leniency_, 0) > 0) was_slow_ = true;
+  if (!is_needed && std::exchange(leniency_, 0) > 0) was_slow_ = true;
 }
 
 bool Fitness::is_slow(Instant now, const Config& config) const {
@@ -50,11 +50,23 @@ bool Fitness::has_answered(Instant now, NodeId member, Duration within) const {
   return contact != nullptr && contact->answered && now - *contact->answered < within;
 }
 
+bool Fitness::can_store(Instant now, NodeId member, Duration within) const {
+  return has_answered(now, member, within) && !contacts_.find(member)->has_bad_disk;
+}
+
 bool Fitness::has_majority(Instant now, const Seats& voters, NodeId self, Duration within) const {
-  const auto count = std::count_if(voters.begin(), voters.end(), [&](const Seat& voter) {
-    return voter.node == self || has_answered(now, voter.node, within);
-  });
-  return static_cast<std::size_t>(count) > voters.size() / 2;
+  std::size_t good = 0;
+  std::size_t bad = 0;
+  for (const Seat& voter : voters) {
+    if (voter.node == self || can_store(now, voter.node, within)) {
+      ++good;
+    } else if (has_answered(now, voter.node, within)) {
+      ++bad;
+    }
+  }
+  const std::size_t half = voters.size() / 2;
+  const bool needs_bad_disks = is_lenient() || voters.size() - bad <= half;
+  return good + (needs_bad_disks ? bad : 0) > half;
 }
 
 void Fitness::step_aside(Instant now, const Config& config, Obstacle obstacle, bool was_leader) {

@@ -17,7 +17,7 @@
 namespace lockstep::lamport {
 
 // Why a member stands aside. On probation it is fit, but has not been so for long enough.
-enum class Obstacle : std::uint8_t { none, full_disk, slow_disk, no_majority, probation };
+enum class Obstacle : std::uint8_t { none, full_disk, slow_disk, no_majority, probation, behind };
 constexpr std::string_view name_of(Obstacle obstacle) {
   switch (obstacle) {
     case Obstacle::none: return "none";
@@ -25,6 +25,7 @@ constexpr std::string_view name_of(Obstacle obstacle) {
     case Obstacle::slow_disk: return "slow_disk";
     case Obstacle::no_majority: return "no_majority";
     case Obstacle::probation: return "probation";
+    case Obstacle::behind: return "behind";
   }
   return "?";
 }
@@ -42,12 +43,15 @@ class Fitness {
   void wrote(Instant now, RecordSeq upto, std::uint64_t bytes) { disk_.wrote(now, upto, bytes); }
   void persisted(Instant now, const Config& config, RecordSeq upto);
   void set_full(bool is_full) { disk_.set_full(is_full); }
-  // Call this regularly while some member leads.
-  void saw_leader(Instant now, bool is_self);
+  // Call this regularly while some member leads. `is_needed`: this one does, and no majority with
+  // good disks could do without it.
+  void saw_leader(Instant now, bool is_needed);
 
   [[nodiscard]] bool is_full() const { return disk_.is_full(); }
   // A write is overdue, or the latest one was.
   [[nodiscard]] bool is_slow(Instant now, const Config& config) const;
+  // The disk is slow, and passes only because nobody else led.
+  [[nodiscard]] bool is_lenient() const { return leniency_ > 0; }
   // Only another write can show that the disk has recovered.
   [[nodiscard]] bool wants_trial_write() const { return was_slow_ && !is_full(); }
 
@@ -58,6 +62,9 @@ class Fitness {
   void claimed(Instant now, NodeId member) { contacts_[member].claimed = now; }
   [[nodiscard]] bool claims(Instant now, NodeId member, Duration within) const;
   [[nodiscard]] bool has_answered(Instant now, NodeId member, Duration within) const;
+  void note_disk(NodeId member, bool is_bad) { contacts_[member].has_bad_disk = is_bad; }
+  [[nodiscard]] bool can_store(Instant now, NodeId member, Duration within) const;
+  // A member with a bad disk counts only if no other leader could do without it.
   [[nodiscard]] bool has_majority(Instant now, const Seats& voters, NodeId self,
                                   Duration within) const;
 
@@ -75,6 +82,7 @@ class Fitness {
  private:
   struct Contact {
     std::optional<Instant> answered, claimed;
+    bool has_bad_disk = false;
     friend bool operator==(const Contact&, const Contact&) = default;
   };
 

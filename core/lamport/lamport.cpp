@@ -33,6 +33,7 @@ Lamport::Lamport(NodeId self, std::uint32_t count, Config config, std::uint64_t 
   check(count <= most_members, "the cluster is small");
   roster_ = roster_of(count);
   log_ = Log(count);
+  is_fixed_ = true;
 }
 
 std::string_view Lamport::role() const {
@@ -99,6 +100,10 @@ void Lamport::start(Turn turn, const std::vector<Record>& records) {
   check(epoch_ == TimerEpoch(), "Started is the first event and comes once");
   check(flaw_in(records).empty(), "who starts a machine has looked at its records");
   Summary summary = summary_in(records);
+  SummaryExtension extension = take_extension(summary, records, config_.block);
+  agreement_ = std::move(extension.agreement);
+  stored_position_ = agreement_.committed.position();
+  log_.raise_horizon(extension.horizon);
   clock_.restore(summary.bound);
   stream_ = summary.stream;
   retention_.restore(std::move(summary.dates));
@@ -109,7 +114,13 @@ void Lamport::start(Turn turn, const std::vector<Record>& records) {
     const auto* entry = std::get_if<Entry>(&record);
     if (entry == nullptr || entry->number <= log_.dropped(entry->stamp.node)) continue;
     log_.accept(*entry);
-    settle({entry->stamp.node, entry->number}, turn.out);
+    settle({entry->stamp.node, entry->number});
+  }
+  if (std::holds_alternative<Replicated>(mode_)) {
+    show_committed(turn, log_.size());
+    if (agreement_.interrupted) show_durable(turn.out);
+  } else {
+    agreement_.interrupted = true;  // in case the records are opened in the other mode
   }
   clock_.tick();
   go_by(turn, summary.roster.follows(roster_) ? summary.roster : roster_);
@@ -126,15 +137,15 @@ void Lamport::receive(Turn turn, NodeId from, const Message& message) {
                  [&](const Election& e) { hear(turn, from, e.word); },
                  [&](const Forward& e) {
                    if (leads() && e.text.size() <= config_.max_text_bytes)
-                     stamp({from, RequestId{}, e.origin}, e.text, turn.out);
+                     take_post(turn, {from, RequestId{}, e.origin}, e.text);
                  },
                  [&](const Acknowledged& e) { acknowledged(turn.now, e); },
                  [&](const Copies& e) {
                    if (!roster_.names_folders()) take(turn, from, e.time, e.entries);
                  },
-                 [&](const Holding& e) { hear(turn.now, from, e); },
+                 [&](const Holding& e) { hear(turn, from, e); },
                  [&](const MemberCopies& e) { take(turn, from, e); },
-                 [&](const MemberHolding& e) { hear(turn.now, from, e); },
+                 [&](const MemberHolding& e) { hear(turn, from, e); },
              },
              message);
   note_contact(turn.now, from, message);
@@ -150,7 +161,7 @@ void Lamport::request(Turn turn, RequestId id, const Request& request) {
                  [&](const Read& e) {
                    if (e.time > furthest_time) return;
                    clock_.receive(e.time);
-                   read(id, e);
+                   answer(id, page(e));
                  },
                  [&](const StartElection& e) {
                    clock_.tick();
@@ -171,6 +182,7 @@ void Lamport::request(Turn turn, RequestId id, const Request& request) {
 
 void Lamport::persisted(Turn turn, RecordSeq upto) {
   const bool was_bound = is_bound();
+  const bool was_saved = is_saved();
   last_durable_ = std::max(last_durable_, upto);
   fitness_.persisted(turn.now, config_, upto);
   bool others = false;
@@ -183,23 +195,29 @@ void Lamport::persisted(Turn turn, RecordSeq upto) {
       continue;
     }
     others = others || done.place.first != stream_;
-    settle(done.place, turn.out);
+    settle(done.place);
   }
+  if (is_mixed_) show_durable(turn.out);
   if (leads()) commit();
-  if (!others && was_bound) return;
+  const bool has_saved = !was_saved && is_saved();
+  if (!others && was_bound && !has_saved) return;
   // In multicast each waits for every clock.
-  const bool all = !was_bound || std::holds_alternative<Multicast>(mode_);
+  const bool all = !was_bound || std::holds_alternative<Multicast>(mode_) || (has_saved && leads());
   for (const NodeId peer : others_) {
-    if (all || peers_[peer].owed) say_holding(peer, false);
+    if (all || peers_[peer].owed || (has_saved && peer == leader())) say_holding(peer, false);
   }
 }
 
-void Lamport::settle(Place place, Out& out) {
+void Lamport::settle(Place place) {
   const auto [stream, number] = place;
   log_.settle(stream, number);
   auto* multicast = std::get_if<Multicast>(&mode_);
-  if (multicast == nullptr) return show(place, out);
-  const LamportTime time = log_.at(stream, number).stamp.time;
+  if (multicast == nullptr) return;
+  const Entry& entry = log_.at(stream, number);
+  const LamportTime time = entry.stamp.time;
+  if (const Log::Place* other = log_.find(entry.origin);
+      other != nullptr && other->stamp != entry.stamp)
+    multicast->repeats[entry.origin].insert({place, {other->stamp.node, other->number}});
   multicast->unshown.emplace(Stamp{time, stream}, number);
   pass(stream, time, number);
 }
@@ -207,24 +225,48 @@ void Lamport::settle(Place place, Out& out) {
 void Lamport::finish(Turn turn) {
   if (!to_pass_.empty()) pass_over();
   if (roster_.names_folders()) join();
-  if (std::holds_alternative<Multicast>(mode_)) deliver(turn.out);
+  if (std::holds_alternative<Multicast>(mode_)) {
+    deliver(turn.out);
+  } else if (supports_terms() && !is_mixed_) {
+    consider_offer();
+    pursue_term(turn.now);
+    show_committed(turn, most_in_a_step);
+    use_term(turn);
+    announce_commit();
+  }
   if (clock_.may_tell()) {  // or the windows would count what has not left
     pump(turn.now);
     forward(turn.now);
   }
-  if (roster_.names_folders() && retention_.is_limited()) drop_oldest(turn.now);
+  if (roster_.names_folders() && (retention_.is_limited() || log_.horizon() != Stamp()))
+    drop_oldest(turn.now);
   if (!roster_.voters.empty()) write(turn);
   tell(turn.out);
 }
 
+Summary Lamport::summary_for_backup(const Counts& held) const {
+  Agreement agreement = agreement_;
+  agreement.accepted.limit_to(held);
+  agreement.committed.limit_to(held);
+  Summary summary{{}, nobody, clock_.time(), log_.dropped(), {}};
+  extend(summary, agreement, log_.horizon());
+  return summary;
+}
+
 void Lamport::write(Turn turn) {
+  const LamportTime avoided = bound_of_earlier_start(clock_.bound(), config_.block);
   auto reserved = clock_.reserve();
+  if (reserved == avoided && supports_terms()) reserved = clock_.renew();
   if (!reserved && fitness_.stands_aside() && fitness_.wants_trial_write() && written_.empty())
     reserved = clock_.renew();
   // Before the entries, which may be of the stream that it names or follow those passed over.
-  if (due_ != Due::nothing)
-    records_.insert(records_.begin(),
-                    Summary{roster_, stream_, clock_.bound(), log_.dropped(), retention_.dates()});
+  if (due_ != Due::nothing) {
+    Summary summary{roster_, stream_, clock_.bound(), log_.dropped(), retention_.dates()};
+    extend(summary, agreement_, log_.horizon());
+    records_.insert(records_.begin(), std::move(summary));
+    stored_position_ = agreement_.committed.position();
+    stored_at_ = turn.now;
+  }
   // First, so that nothing is stamped later than the clock that is written.
   if (reserved) records_.insert(records_.begin(), ClockBound{*reserved});
   if (records_.empty()) return;
@@ -240,6 +282,7 @@ void Lamport::write(Turn turn) {
     }
   }
   if (std::exchange(due_, Due::nothing) == Due::binding) binding_ = last_record_;
+  if (!agreement_record_) agreement_record_ = last_record_;
   fitness_.wrote(turn.now, last_record_, bytes);
   turn.out.emplace_back(Persist<Record>{std::move(records_)});
   records_.clear();
@@ -247,6 +290,7 @@ void Lamport::write(Turn turn) {
 
 // What leaves carries the time at which it leaves, and with it what had been stamped by then.
 void Lamport::tell(Out& out) {
+  const bool is_multicast = std::holds_alternative<Multicast>(mode_);
   for (auto& effect : said_) {
     if (held_.size() < most_held) held_.push_back(std::move(effect));
   }
@@ -256,9 +300,11 @@ void Lamport::tell(Out& out) {
     const auto seal = [&](auto& any) { any.time = clock_.time(); };
     if (auto* sent = std::get_if<Send<Message>>(&effect)) {
       std::visit(seal, sent->message);
-      if (auto* holding = std::get_if<Holding>(&sent->message)) holding->stamped = log_.last(self_);
-      if (auto* holding = std::get_if<MemberHolding>(&sent->message))
-        holding->stamped = log_.last(holding->stream);
+      if (auto* holding = std::get_if<Holding>(&sent->message); holding != nullptr && is_multicast)
+        holding->stamped = log_.last(self_);
+      if (auto* named = std::get_if<MemberHolding>(&sent->message);
+          named != nullptr && is_multicast)
+        named->stamped = log_.last(named->stream);
     } else {
       std::visit(seal, std::get<Answer<Reply>>(effect).reply);
     }

@@ -2,16 +2,15 @@
 // Events in a Distributed System", 1978), on each member of a cluster.
 //
 // Both modes: what a node stamps leaves it once it is durable there, numbered without a gap, so
-// that the others know what they miss and ask for it. A log is a set that only grows, sorted by
-// (time, node); logs that were apart are merged by union, in one order. A post is in the log once,
-// however often it is tried, by whatever node.
+// that the others know what they miss and ask for it. Messages are shown in the order of
+// (time, node), and what is shown only grows at its end. A post is in the log once, however often
+// it is tried, by whatever node.
 //
 // Replicated: any node takes a post and passes it to the leader, whom the plain Bully elects; the
-// leader stamps it and sends it to all. Acknowledged means that a majority holds it durably: as
-// long as disks keep what is synced it is not lost. Without a majority posts wait. Several leaders
-// at a time do no harm but that a message may be stamped twice; the smaller stamp stays.
-// So a leader may as well be appointed (Appoint), at each node by itself: nothing is lost whoever
-// is, and a node's posts go on while its leader lives, takes itself for that and has a majority.
+// leader stamps it and sends it to all. It is acknowledged and shown once a majority holds it
+// durably within the leader's term (claiming.cpp). Several leaders at a time do no harm, because
+// only one of them has the latest term. So a leader may as well be appointed (Appoint), at each
+// node by itself: nothing is lost whoever is, and posts go on while a majority follows one leader.
 // A member with a bad disk or without a majority gives way, and does not stand (fitness.hpp).
 //
 // Multicast: the node that takes a post stamps it, and everybody shows it once every member holds
@@ -28,6 +27,8 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -43,6 +44,7 @@
 #include "core/lamport/forwarding.hpp"
 #include "core/lamport/log.hpp"
 #include "core/lamport/peers.hpp"
+#include "core/lamport/recent_drops.hpp"
 #include "core/lamport/retention.hpp"
 
 namespace lockstep::lamport {
@@ -75,6 +77,13 @@ class Lamport {
   [[nodiscard]] std::uint64_t obsolete() const { return obsolete_; }
   [[nodiscard]] LamportTime time() const { return clock_.time(); }
   [[nodiscard]] const Log& log() const { return log_; }
+  // No message will be shown before the last one. False while the cluster is mixed (agreeing.cpp).
+  [[nodiscard]] bool is_order_final() const { return !is_mixed_ && provisional_.empty(); }
+  // Where a reader that has reached this stamp continues in log().order().
+  [[nodiscard]] std::map<Stamp, Number>::const_iterator first_after(Stamp stamp) const;
+  [[nodiscard]] Messages page(const Read& read) const;
+  // The record that ends a backup of these entries.
+  [[nodiscard]] Summary summary_for_backup(const Counts& held) const;
   [[nodiscard]] std::string_view role() const;  // Bully's, or "member" in multicast
   [[nodiscard]] NodeId leader() const;          // nobody: not known, or multicast
   [[nodiscard]] bool leads() const { return leader() == self_; }
@@ -82,8 +91,11 @@ class Lamport {
   [[nodiscard]] std::size_t waiting() const;  // posts without an answer
   // Why this voter takes no part in the election.
   [[nodiscard]] Obstacle obstacle() const { return fitness_.obstacle(); }
-  // Its disk is neither full nor stalled. Otherwise it declines to be appointed.
-  [[nodiscard]] bool may_lead(Instant now) const { return disk_obstacle(now) == Obstacle::none; }
+  // Its disk is neither full nor stalled, and it has caught up. Otherwise it declines to be
+  // appointed.
+  [[nodiscard]] bool may_lead(Instant now) const {
+    return disk_obstacle(now) == Obstacle::none && obstacle() != Obstacle::behind;
+  }
   // Entries that arrived before what stands before them.
   [[nodiscard]] std::size_t parked() const { return parked_.size(); }
   // Since the start: see CausalityViolation; and all entries that came into the log behind a later
@@ -111,6 +123,22 @@ class Lamport {
     Origin origin;
     friend bool operator==(const Asker&, const Asker&) = default;
   };
+  // A post that this node has to stamp, until it is safe.
+  struct Pending {
+    std::vector<Asker> askers;
+    std::string text;
+    Instant since;              // of the latest attempt
+    Stamp stamp;                // within the open term, if there is one
+    bool may_be_known = false;  // to another leader
+    friend bool operator==(const Pending&, const Pending&) = default;
+  };
+  struct Claim {
+    LeaderTerm term;
+    Instant since;
+    bool is_open = false;
+    bool is_rival = false;  // no majority follows this leader
+    friend bool operator==(const Claim&, const Claim&) = default;
+  };
   struct Replicated {
     std::optional<bully::Bully> bully;  // knows the nodes by their places, from 1, in …
     std::vector<NodeId> ranks;          // … this list of the voters
@@ -118,7 +146,7 @@ class Lamport {
     NodeId nominee;                     // of the latest Appoint
     NodeId appointed;                   // the nominee while it is a voter, else nobody
     Forwarding waiting;                 // empty while leading
-    Counts committed;                   // held by a majority
+    Counts committed;                   // held by a majority, in a mixed cluster
     Instant in_office;                  // the elected leader has been that since then
     [[nodiscard]] NodeId coordinator() const;  // whatever is appointed
     [[nodiscard]] bool coordinates() const {
@@ -137,6 +165,10 @@ class Lamport {
     FlatMap<NodeId, Promise> promised;    // by stream: what will be passed once the count is here
     std::map<Stamp, Number> unshown;  // durable
     bool flushed = false;             // what any voter brought to this roster is here
+    std::map<Origin, std::set<Place>> repeats;  // the entries of messages that have several
+    Stamp delivered;                            // the latest
+    Stamp droppable;                   // all entries of the messages up to here are durable
+    std::pair<Stamp, Counts> awaited;  // the next such stamp, and the entries that it needs
     friend bool operator==(const Multicast&, const Multicast&) = default;
   };
   struct Written {
@@ -152,7 +184,7 @@ class Lamport {
   void receive(Turn turn, NodeId from, const Message& message);
   void request(Turn turn, RequestId id, const Request& request);
   void persisted(Turn turn, RecordSeq upto);
-  void settle(Place place, Out& out);
+  void settle(Place place);
   void finish(Turn turn);
   void write(Turn turn);
   void tell(Out& out);
@@ -170,6 +202,10 @@ class Lamport {
 
   // dropping.cpp
   void drop_oldest(Instant now);
+  void await_repeats(Multicast& multicast);
+  void exclude_repeats(Multicast& multicast, const Entry& entry);
+  [[nodiscard]] Note note_of_dropped() const;
+  void hear_dropped(const Counts& dropped, const Note& note);
   void pass_over();
   [[nodiscard]] bool is_needed(const Entry& entry) const;
 
@@ -185,7 +221,45 @@ class Lamport {
   void take_back_posts(Instant now);
   void follow(Turn turn);
 
+  // claiming.cpp
+  template <class Agrees>
+  [[nodiscard]] bool is_quorum(const Agrees& agrees) const;
+  void pursue_term(Instant now);
+  void claim_term(Instant now);
+  void propose_view();
+  void use_term(Turn turn);
+  void adopt_orphans(Turn turn);
+  void adopt_orphan(Turn turn, const Entry& orphan);
+
+  // agreeing.cpp
+  [[nodiscard]] bool supports_terms() const;
+  [[nodiscard]] bool has_accepted() const;
+  [[nodiscard]] Number status_for(NodeId node) const;
+  void save_agreement();
+  void hear_status(Turn turn, NodeId from, LamportTime time, Number stamped,
+                   std::optional<Number> held);
+  void review_versions(Turn turn);
+  [[nodiscard]] TermPromise own_promise() const;
+  void accept_view(View view);
+  void consider_offer();
+  void adopt_committed(const View& view);
+  void hear_note(NodeId from, const Note& note);
+  [[nodiscard]] ViewPosition announced_position() const;
+  void send_note(NodeId to, Note note);
+  void negotiate(NodeId with);
+  void announce_commit(NodeId to);
+  void announce_commit();
+  void spread_committed(Instant now);
+
+  // showing.cpp
+  [[nodiscard]] const Entry* next_committed();
+  void show_committed(Turn turn, std::size_t most);
+  void show_durable(Out& out);
+  void withdraw_provisional();
+
   // standing.cpp
+  [[nodiscard]] bool is_behind(Instant now) const;
+  [[nodiscard]] bool others_can_store(Instant now) const;
   [[nodiscard]] Obstacle disk_obstacle(Instant now) const;
   void note_contact(Instant now, NodeId from, const Message& message);
   void probe(Instant now);
@@ -199,18 +273,24 @@ class Lamport {
   void post(Turn turn, RequestId id, const Post& post);
   void wait(Turn turn, RequestId id, const Post& post);
   void forward(Instant now);
-  void stamp(const Asker& asker, const std::string& text, Out& out);
+  [[nodiscard]] const Log::Place* entry_of(const Origin& origin) const;
+  [[nodiscard]] std::optional<Stamp> safe_stamp(const Origin& origin) const;
+  void take_post(Turn turn, const Asker& asker, const std::string& text);
+  Pending& pending_for(Instant now, const Origin& origin, const std::string& text);
+  void stamp_if_due(const Origin& origin, Pending& post, Out& out);
+  void stamp_pending(Out& out);
   void acknowledge(const Asker& asker, Stamp stamp);
   void acknowledged(Instant now, const Acknowledged& message);
   void commit();
   [[nodiscard]] Number held_by_majority(const Seats& of, NodeId stream) const;
-  void answer_upto(NodeId stream, Number number);
+  [[nodiscard]] Number held_by_quorum(NodeId stream) const;
+  void answer_askers(const Origin& origin, Stamp stamp);
+  void give_up(const Pending& post);
   void retry_waiting(Turn turn);
-  void read(RequestId id, const Read& read);
 
   // copying.cpp
-  void hear(Instant now, NodeId from, const Holding& holding);
-  void hear(Instant now, NodeId from, const MemberHolding& holding);
+  void hear(Turn turn, NodeId from, const Holding& holding);
+  void hear(Turn turn, NodeId from, const MemberHolding& holding);
   void heard(Instant now, NodeId from, Promise promise, bool asks);
   void take(Turn turn, NodeId from, const MemberCopies& copies);
   void take(Turn turn, NodeId from, LamportTime told, const std::vector<Entry>& entries);
@@ -242,7 +322,7 @@ class Lamport {
   // delivering.cpp
   void pass(NodeId node, LamportTime time, Number count);
   void deliver(Out& out);
-  void show(Place place, Out& out);
+  Stamp show(Place place, Out& out);
 
   [[nodiscard]] bool is_peer(NodeId node) const {
     return std::binary_search(others_.begin(), others_.end(), node);
@@ -256,6 +336,11 @@ class Lamport {
   }
   // The roster, the stream and what was passed over are durable: others may hear of them.
   [[nodiscard]] bool is_bound() const { return due_ != Due::binding && binding_ <= last_durable_; }
+  // The promise and the accepted view are durable.
+  [[nodiscard]] bool is_saved() const {
+    return agreement_record_ && *agreement_record_ <= last_durable_;
+  }
+  [[nodiscard]] bool is_term_open() const { return claim_ && claim_->is_open; }
   void send(NodeId to, Message message) {
     said_.emplace_back(Send<Message>{to, std::move(message)});
   }
@@ -275,7 +360,7 @@ class Lamport {
   Log log_;
   Peers peers_;
   std::variant<Replicated, Multicast> mode_;
-  std::map<Place, std::vector<Asker>> pending_;  // who waits for an entry to be safe
+  std::map<Origin, Pending> pending_;
   std::size_t askers_ = 0;                       // in pending_
   std::map<Place, Entry> parked_;                // arrived before what stands before them
   Stamp highest_arrived_;
@@ -293,10 +378,28 @@ class Lamport {
   enum class Due : std::uint8_t { nothing, summary, binding };
   Due due_ = Due::nothing;  // to be written in this step
   Retention retention_;
+  RecentDrops recent_drops_;
   std::uint64_t obsolete_ = 0;
   std::vector<Record> records_;       // of this step
   Out said_;                          // messages and answers of this step
   Out held_;                          // those that wait until the clock may tell its time
+
+  bool is_fixed_ = false;  // the members are the nodes 1..count
+  bool is_mixed_ = false;
+  bool hears_earlier_version_ = false;
+  bool has_bad_disk_ = false;  // at the latest tick
+  Agreement agreement_;
+  std::optional<RecordSeq> agreement_record_ = RecordSeq();  // nothing: written in this step
+  ViewPosition stored_position_;  // of the committed view in the latest Summary
+  Instant stored_at_;
+  std::optional<Claim> claim_;  // of this node, while it leads
+  std::optional<View> offer_;   // proposed, but some of its entries are not durable here
+  Counts examined_;             // committed, and shown unless excluded
+  Counts provisional_;          // shown without being committed
+  Counts adopted_;              // searched for orphans
+  Counts backlog_;              // committed, and perhaps still missing here
+  Instant backlog_since_;
+  std::uint32_t announcements_ = 0;  // of commits, since the latest tick
 };
 
 }  // namespace lockstep::lamport

@@ -1,4 +1,4 @@
-// A node alone: what it says to what it hears.
+// A node alone: what it says to what it hears. Its peers report as versions without terms do.
 #include <doctest/doctest.h>
 
 #include "core/lamport/handlers_for_tests.hpp"
@@ -105,6 +105,8 @@ TEST_CASE("a leader answers the node that passed a post on") {
 
 TEST_CASE("a copy is acknowledged when it is durable, and written after the clock it needs") {
   Rig rig(n1, Mode::replicated);
+  rig.hold(n3, numbers(0, 0, 0));
+  rig.persist();
   rig.from(n3, Copies{LamportTime(9000), {entry(8999, n3, 1, 1)}});
   CHECK(rig.machine.time() > LamportTime(9000));
   CHECK(rig.sent<Holding>().empty());

@@ -70,11 +70,24 @@ void Log::drop(NodeId node, Number upto) {
     const Entry& entry = stream.entries.front();
     const auto place = places_.find(entry.origin);
     if (place != places_.end() && place->second.stamp == entry.stamp) places_.erase(place);
-    order_.erase(entry.stamp);
+    if (order_.erase(entry.stamp) > 0) raise_horizon(entry.stamp);
     bytes_ -= entry_bytes + entry.text.size();
   }
   stream.dropped = std::max(stream.dropped, upto);
   settle(node, std::max(durable(node), upto));
+}
+
+// Earlier versions stored no horizon. They may have dropped anything before the first message.
+bool Log::has_dropped_after(Stamp stamp) const {
+  if (horizon_ != Stamp()) return stamp < horizon_;
+  return !order_.empty() && stamp < order_.begin()->first && !dropped().empty();
+}
+
+bool Log::hide(NodeId node, Number number) {
+  const Entry& entry = at(node, number);
+  if (order_.erase(entry.stamp) == 0) return false;
+  places_.at(entry.origin).shown = false;
+  return true;
 }
 
 Log::Outcome Log::show(NodeId node, Number number) {

@@ -1,11 +1,12 @@
 // Log: what one node holds: of every stream what was not dropped yet, without a gap, and the
 // messages it shows, in the order of their stamps, each message once.
 //
-// Where two nodes have stamped one message, the smaller stamp stays: whoever knew of either stamp
+// If two entries of one message are shown, the smaller stamp stays: whoever knew of either stamp
 // has a clock above the smaller one, so the order still extends happened-before. Which stamp stays
 // depends on nothing else, so that equal sets of entries make equal orders.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <map>
 #include <optional>
@@ -71,8 +72,20 @@ class Log {
   };
   // REQUIRES: durable, and shown once.
   Outcome show(NodeId node, Number number);
+  // Undoes show(), and returns whether the entry was shown. REQUIRES: as for at().
+  bool hide(NodeId node, Number number);
   // By stamp; the number among those of the stamp's node.
   [[nodiscard]] const std::map<Stamp, Number>& order() const { return order_; }
+
+  // The latest stamp of a message that retention has dropped, here or before it got here.
+  [[nodiscard]] Stamp horizon() const { return horizon_; }
+  void raise_horizon(Stamp stamp) { horizon_ = std::max(horizon_, stamp); }
+  // Whether a reader that has reached this stamp has lost messages to retention.
+  [[nodiscard]] bool has_dropped_after(Stamp stamp) const;
+  // The latest stamp that is shown, or was before it was dropped.
+  [[nodiscard]] Stamp last_shown() const {
+    return order_.empty() ? horizon_ : std::max(horizon_, order_.rbegin()->first);
+  }
 
   friend bool operator==(const Log&, const Log&) = default;
 
@@ -90,6 +103,7 @@ class Log {
   std::map<Origin, Place> places_;
   std::map<Stamp, Number> order_;
   Stamp highest_;
+  Stamp horizon_;
 };
 
 }  // namespace lockstep::lamport

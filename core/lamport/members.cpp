@@ -2,7 +2,7 @@
 //
 // Replicated: under a joint roster a message is safe with a majority of each list. What was
 // acknowledged before is among what any majority of the old voters brought to that roster; it is
-// left when a majority of the new ones holds that.
+// left when a majority of the new ones holds that, and both majorities have accepted a new term.
 //
 // Multicast: only the new voters count, since one who goes may be dead. Each first takes what all
 // of them brought (the flush of Birman, Schiper and Stephenson, 1991), and from nobody else. So one
@@ -18,10 +18,7 @@ namespace {
 constexpr std::uint64_t near_enough = 4096;
 
 bool covers(const Counts* these, const Counts* those, std::uint64_t but_for = 0) {
-  return these != nullptr && those != nullptr &&
-         std::all_of(those->begin(), those->end(), [&](const auto& one) {
-           return count_of(*these, one.first).value() + but_for >= one.second.value();
-         });
+  return these != nullptr && those != nullptr && includes(*these, *those, but_for);
 }
 
 bool most_of(const Seats& seats, const auto& holds) {
@@ -52,10 +49,13 @@ void Lamport::go_by(Turn turn, const Roster& roster) {
   if (!roster_.names_folders() && votes()) stream_ = self_;
   auto* multicast = std::get_if<Multicast>(&mode_);
   if (multicast == nullptr) {
+    if (roster_.is_joint()) claim_.reset();
+    review_versions(turn);
     rank(turn);
     return appoint(turn, std::get<Replicated>(mode_).nominee);
   }
   multicast->flushed = false;
+  multicast->awaited = {};
   parked_.clear();
   to_pass_.clear();
 }
@@ -139,6 +139,7 @@ bool Lamport::consents(Instant now, const Seats& next) const {
   if (multicast && (stream_ == nobody || !votes() || !is_among(next, self))) return false;
   if (roster_.is_joint()) {
     if (multicast) return is_among(roster_.outgoing, self) && is_handed_over(self);
+    if (!is_mixed_ && !is_term_open()) return false;
     return most_of(roster_.outgoing, [&](const Seat& voter) { return is_handed_over(voter); });
   }
   const auto heard = [&](const Seat& seat) { return is_heard(now, seat); };

@@ -17,6 +17,7 @@ void holds(Rig& rig, Seat who, std::uint64_t roster, std::uint64_t count) {
 Rig alone_with(Config config, std::uint64_t messages) {
   Rig rig(s3, config);
   rig.adopt({RosterNumber(1), {s3}, {}, {}});
+  rig.persist();
   for (std::uint64_t i = 1; i <= messages; ++i) {
     rig.post(i);
     rig.persist();
@@ -35,6 +36,7 @@ TEST_CASE("without a roster a node says and writes nothing") {
 TEST_CASE("a copy counts in the folder that the roster names, and not under a later roster") {
   Rig rig(s3, {});
   rig.adopt({RosterNumber(5), {s1, s2, s3}, {}, {}});
+  rig.from(n2, MemberHolding{{}, RosterNumber(5), s2.folder, nobody, {}, {}, false});
   rig.post(1);
   rig.persist();
   holds(rig, {n1, FolderId(99)}, 5, 1);
@@ -67,6 +69,7 @@ TEST_CASE("another folder of a node stamps another stream, which sorts as that n
   const Stamp first = alone_with({}, 1).machine.log().highest();
   Rig again({n3, FolderId(14)}, {});
   again.adopt({RosterNumber(1), {{n3, FolderId(14)}}, {}, {}});
+  again.persist();
   again.post(1);
   const Stamp second = again.machine.log().highest();
   CHECK(first.node != second.node);
@@ -85,6 +88,18 @@ TEST_CASE("beyond keep_bytes the oldest go, and a start without their records sh
   const Rig again(s3, config, rest);
   CHECK(again.machine.log() == rig.machine.log());
   CHECK(again.machine.time() > rig.machine.time());
+}
+
+TEST_CASE("a repeated post is recognised for a while after its message was dropped") {
+  Config config;
+  config.keep_bytes = 4 * Log::entry_bytes;
+  Rig rig = alone_with(config, 9);
+  rig.post(1);
+  CHECK(rig.replies<Posted>().at(0).stamp < rig.machine.log().horizon());
+  while (rig.now <= Instant() + config.patience * 2) rig.tick();
+  rig.post(1);
+  rig.persist();
+  CHECK(rig.replies<Posted>().at(0).stamp == rig.machine.log().last_shown());
 }
 
 TEST_CASE("a message goes when it has been here for keep_for, over a restart as well") {

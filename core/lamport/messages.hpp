@@ -67,6 +67,7 @@ struct Copies {
 };
 
 // What the sender holds: the acknowledgement of Copies, and how everybody learns of gaps.
+// In replicated mode, `stamped` holds a MemberStatus instead (extensions.hpp).
 struct Holding {
   LamportTime time;
   std::vector<Number> numbers;  // [node - 1]: everything of that node up to here is durable
@@ -123,18 +124,26 @@ struct MemberHolding {
 using Message =
     std::variant<Election, Forward, Acknowledged, Copies, Holding, MemberCopies, MemberHolding>;
 
-// A node with a full disk takes none of these.
-[[nodiscard]] inline bool needs_room(const Message& message) {
-  return std::holds_alternative<Copies>(message) || std::holds_alternative<MemberCopies>(message) ||
-         std::holds_alternative<Forward>(message);
+// These entries are no copies, but a Note (extensions.hpp).
+[[nodiscard]] inline bool is_note(const std::vector<Entry>& entries) {
+  return entries.size() == 1 && entries.front().number == Number();
 }
 
-// Elections and reports may overtake these.
+// A node with a full disk takes none of these.
+[[nodiscard]] inline bool needs_room(const Message& message) {
+  if (const auto* copies = std::get_if<Copies>(&message)) return !is_note(copies->entries);
+  if (const auto* copies = std::get_if<MemberCopies>(&message))
+    return !is_note(copies->entries) || !copies->dropped.empty();
+  return std::holds_alternative<Forward>(message);
+}
+
+// Elections, reports and notes may overtake these.
 [[nodiscard]] inline bool is_bulk(const Message& message) {
+  if (!needs_room(message)) return false;
   if (const auto* copies = std::get_if<Copies>(&message)) return !copies->entries.empty();
   if (const auto* copies = std::get_if<MemberCopies>(&message))
     return !copies->entries.empty() || !copies->dropped.empty();
-  return std::holds_alternative<Forward>(message);
+  return true;
 }
 
 // The next one says it again.

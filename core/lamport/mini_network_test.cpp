@@ -23,6 +23,7 @@ bool MiniNetwork::agree() const {
 
 // Other messages overtake the texts, as on the bulk channel of a real node.
 Instant MiniNetwork::transmit(NodeId from, const Send<Message>& sent) {
+  if (!is_bulk(sent.message)) return now_;
   std::size_t bytes = 0;
   const auto count = [&](const std::string& text) {
     bytes += text.size();

@@ -87,7 +87,7 @@ TEST_CASE("replicated: two leaders in a partition merge into one order, and a po
   CHECK(network.machine(NodeId(1)).sorted_in() > 0);
 }
 
-TEST_CASE("replicated: a leader that returns stamps at once, catches up, and counts no violation") {
+TEST_CASE("replicated: a leader that returns catches up before it stamps") {
   MiniNetwork network(3, config_of(Mode::replicated), 1);
   network.start_all();
   network.run_for(seconds(1));
@@ -98,7 +98,8 @@ TEST_CASE("replicated: a leader that returns stamps at once, catches up, and cou
   network.post(NodeId(3), 301);
   network.run_for(seconds(1));
   REQUIRE(network.agree());
-  CHECK(network.machine(NodeId(3)).sorted_in() == 300);
+  CHECK(network.machine(NodeId(3)).sorted_in() == 0);
+  CHECK(network.shown(NodeId(1)).back().text == "m301");
   CHECK(network.count("causality_violation") == 0);
 }
 

@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/lamport/extensions.hpp"
 #include "core/lamport/log.hpp"
 #include "core/lamport/messages.hpp"
 #include "core/lamport/window.hpp"
@@ -37,6 +38,15 @@ class Peers {
     std::optional<Instant> asked = {};         // its latest request for a gap
     std::optional<Instant> next_request = {};  // the earliest time at which to ask it again
     std::uint32_t requests = 0;                // to it, without progress
+
+    std::optional<MemberStatus> status = {};  // in its newest report
+    LamportTime status_time = {};
+    std::optional<Instant> status_heard = {};
+    std::optional<TermPromise> promise = {};    // for this node's term
+    std::optional<Number> confirmed = {};       // of this node's stream, held within that term
+    std::optional<ViewPosition> position = {};  // of its committed view
+    ViewPosition announced = {};                // to it, of this node's committed view
+    bool is_note_owed = false;                  // it does not know this node's position
     friend bool operator==(const Peer&, const Peer&) = default;
   };
 

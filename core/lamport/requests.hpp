@@ -55,9 +55,8 @@ struct Appoint {
 // A Roster and an Appoint are not answered.
 using Request = std::variant<Post, Read, StartElection, Roster, Appoint>;
 
-// The message is in the log for good. Replicated: a majority holds it, and it may still move to an
-// earlier stamp, where another leader had stamped an attempt of it. Multicast: every member holds
-// it, and its place is final.
+// The message is in the log, and its place is final unless the cluster is mixed (agreeing.cpp).
+// Replicated: a majority holds it. Multicast: every member holds it.
 struct Posted {
   LamportTime time;
   Sequence sequence;
@@ -109,11 +108,13 @@ struct Messages {
   LamportTime time;
   std::vector<Entry> entries;
   bool more = false;
+  bool missed = false;  // retention has dropped messages after the reader's stamp
   static constexpr std::string_view name = "messages";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("time", self.time);
     visit("entries", self.entries);
     visit("more", self.more);
+    visit("missed", self.missed);
   }
   friend bool operator==(const Messages&, const Messages&) = default;
 };

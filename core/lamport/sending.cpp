@@ -33,7 +33,7 @@ void Lamport::pump(Instant now) {
       peer.sent = peer.held;
     }
     if (Counts dropped = peers_.pass_over_dropped(node, log_); !dropped.empty())
-      send_copies(node, std::move(dropped), {});
+      send_copies(node, std::move(dropped), packed(note_of_dropped()));
     // Posts wait for the node's own stream, so a backlog of other streams comes second.
     std::uint64_t sent = stream_ == nobody ? 0 : copy_to(now, node, stream_, 0);
     if (multicast && !relays) continue;

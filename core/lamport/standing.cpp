@@ -2,6 +2,8 @@
 //
 // No message says so. An empty Copies message is a probe: every version answers it with a report,
 // unless its disk is full.
+#include <algorithm>
+
 #include "core/lamport/lamport.hpp"
 
 namespace lockstep::lamport {
@@ -10,6 +12,25 @@ Obstacle Lamport::disk_obstacle(Instant now) const {
   if (roster_.voters.size() == 1) return Obstacle::none;  // nobody could take over
   if (fitness_.is_full()) return Obstacle::full_disk;
   return fitness_.is_slow(now, config_) ? Obstacle::slow_disk : Obstacle::none;
+}
+
+// A leader cannot stamp before it has the whole log. If that takes long, a voter that has the log
+// leads meanwhile.
+bool Lamport::is_behind(Instant now) const {
+  if (is_mixed_ || now - backlog_since_ < config_.election.heartbeat_timeout) return false;
+  return std::any_of(roster_.voters.begin(), roster_.voters.end(), [&](const Seat& voter) {
+    const Counts* const held = held_by(voter);
+    return held != nullptr && includes(*held, backlog_) &&
+           fitness_.can_store(now, voter.node, majority_timeout(config_));
+  });
+}
+
+bool Lamport::others_can_store(Instant now) const {
+  const Seats& voters = roster_.voters;
+  const auto count = std::count_if(voters.begin(), voters.end(), [&](const Seat& voter) {
+    return fitness_.can_store(now, voter.node, majority_timeout(config_));
+  });
+  return static_cast<std::size_t>(count) > voters.size() / 2;
 }
 
 // A coordinator reports to everybody unasked, so its reports do not show that it hears this node.
@@ -46,12 +67,20 @@ void Lamport::answer_probe(NodeId from) {
 
 void Lamport::review_standing(Turn turn) {
   auto* replicated = std::get_if<Replicated>(&mode_);
-  if (replicated == nullptr || !votes()) return;
+  if (replicated == nullptr) return;
+  has_bad_disk_ =
+      fitness_.is_full() || fitness_.is_lenient() || fitness_.is_slow(turn.now, config_);
+  if (includes(log_.durable(), backlog_)) {
+    backlog_ = agreement_.committed.upto;
+    backlog_since_ = turn.now;
+  }
+  if (!votes()) return;
   appoint(turn, replicated->nominee);
-  if (leader() != nobody) fitness_.saw_leader(turn.now, leads());
+  if (leader() != nobody) fitness_.saw_leader(turn.now, leads() && !others_can_store(turn.now));
   if (fitness_.stands_aside()) return consider_return(turn);
   if (const Obstacle obstacle = disk_obstacle(turn.now); obstacle != Obstacle::none)
     return step_aside(turn, obstacle);
+  if (leads() && is_behind(turn.now)) return step_aside(turn, Obstacle::behind);
   // Followers report to an appointed leader, and whoever appoints it watches its majority.
   if (!replicated->coordinates() || is_appointed()) {
     replicated->in_office = turn.now;
@@ -94,6 +123,7 @@ void Lamport::consider_return(Turn turn) {
   Obstacle obstacle = disk_obstacle(turn.now);
   if (obstacle == Obstacle::none) {
     probe(turn.now);
+    if (is_behind(turn.now)) obstacle = Obstacle::behind;
     if (!fitness_.has_majority(turn.now, roster_.voters, self_, majority_timeout(config_)))
       obstacle = Obstacle::no_majority;
   }

@@ -77,14 +77,16 @@ void Window::acknowledge(Instant now, const Config& config, Key low, Key high) {
   const bool had_oldest = low <= oldest && oldest <= high;
   const Duration wait = now - oldest_since_;
   if (had_oldest) oldest_since_ = now;
+  const std::uint64_t acknowledged = before - in_flight_;
+  const bool was_sent_once = resent_bytes_ == 0;
+  resent_bytes_ -= std::min(resent_bytes_, acknowledged);
   if (std::exchange(is_resending_, false)) return;
   if (had_oldest) waits_ = {waits_.second, wait};
   const Duration trip = now - newest->sent;
-  timeouts_ = 0;
+  if (was_sent_once) timeouts_ = 0;
   recent_trip_ = std::max(trip, (recent_trip_.value_or(trip) * 3 + trip) / 4);
   // A path that has become slower must not look like a queue forever.
   shortest_trip_ = newest->is_unqueued ? trip : std::min(shortest_trip_.value_or(trip), trip);
-  const std::uint64_t acknowledged = before - in_flight_;
   if (trip > *shortest_trip_ + config.election.heartbeat) {
     size_ = std::max(size_ - std::min(size_, acknowledged / 2), first_bytes);
   } else if (before * 2 >= size_) {
@@ -99,6 +101,7 @@ std::vector<Window::Key> Window::time_out() {
   for (std::size_t i = first_; i < batches_.size(); ++i) lost.push_back(batches_[i].key);
   batches_.clear();
   first_ = 0;
+  resent_bytes_ = std::max(resent_bytes_, in_flight_);
   in_flight_ = 0;
   size_ = first_bytes;
   timeouts_ = std::min(timeouts_ + 1, most_doublings);

@@ -68,6 +68,7 @@ class Window {
   std::pair<Duration, Duration> waits_;  // for which the last two batches were the oldest
   std::uint32_t timeouts_ = 0;           // since the last measurement
   bool is_resending_ = false;            // the next acknowledgement may be that of an earlier copy
+  std::uint64_t resent_bytes_ = 0;       // that timed out, and are not acknowledged yet
 };
 
 }  // namespace lockstep::lamport

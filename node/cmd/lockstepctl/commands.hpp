@@ -56,7 +56,7 @@ int files_cancel(const Common& common, const FilesWords& words);
 int messages_post(const Common& common, const std::string& text);
 // `after`: "TIME.NODE"; empty: from the first.
 int messages_read(const Common& common, const std::string& after);
-int messages_watch(const Common& common, std::optional<Duration> bound);
+int messages_watch(const Common& common, std::optional<Duration> bound, const std::string& after);
 int messages_status(const Common& common);
 struct MessagesBenchWords {
   std::uint32_t clients = 64;

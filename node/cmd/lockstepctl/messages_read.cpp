@@ -30,6 +30,10 @@ std::string stamp_text(Stamp stamp) { return fmt::format("{}.{}", stamp.first, s
 struct MessagesPage {
   std::vector<std::pair<Stamp, MessageJson>> messages;
   bool more = false;
+  // Earlier versions send none of these.
+  std::string next;
+  bool missed = false;
+  bool is_final = false;
 };
 
 // Throws Stop.
@@ -44,6 +48,9 @@ MessagesPage ask_page(const Common& common, const Place& place, const std::strin
     const MessageJson json = MessageJson::parse(answer.body);
     MessagesPage page;
     page.more = json.at("more").get<bool>();
+    page.next = json.value("next", "");
+    page.missed = json.value("missed", false);
+    page.is_final = json.value("final", false);
     for (const MessageJson& message : json.at("messages")) {
       (void)message.at("text").get_ref<const std::string&>();
       const MessageJson& stamp = message.at("stamp");
@@ -70,6 +77,14 @@ void print_message(const Common& common, const Stamp& stamp, const MessageJson& 
     throw Stop(exit_cannot_write, "messages cannot be written to stdout");
 }
 
+void warn_of_missed(const Place& place, const std::string& after) {
+  fmt::print(stderr,
+             "lockstepctl: warning: missed messages after {}, which {} has dropped under its "
+             "retention limit; to keep them longer, raise messages.keep_bytes or "
+             "messages.keep_days\n",
+             after, place.text());
+}
+
 Place any_server(const Common& common) {
   const auto servers = discover(common);
   const auto found = std::find_if(servers.begin(), servers.end(),
@@ -80,41 +95,53 @@ Place any_server(const Common& common) {
 
 volatile std::sig_atomic_t interrupted = 0;
 
-// Prints what it has not printed: a message may come behind some that are there.
+// Follows the log by its stamps. While a member of an earlier version runs, a message can appear
+// before others, so the watcher then reads the latest ones again.
 class MessagesWatcher {
  public:
-  explicit MessagesWatcher(const Common& common) : common_(common), place_(any_server(common)) {
-    const MessagesPage page = ask_page(common, place_, fmt::format("last={}", looked_back));
+  MessagesWatcher(const Common& common, std::string after)
+      : common_(common), place_(any_server(common)), after_(std::move(after)) {
+    if (!after_.empty()) return;
+    MessagesPage page = ask_page(common, place_, fmt::format("last={}", looked_back));
+    const bool has_more = page.more && !page.messages.empty();
+    after_ = has_more ? stamp_text(page.messages.front().first) : "0.0";
+    // A page of long messages ends early.
+    if (page.is_final && has_more) page = ask_page(common, place_, "last=1");
     for (const auto& [stamp, message] : page.messages) seen_.insert(stamp);
-    if (page.more) skipped_ = *seen_.begin();
+    advance(page);
   }
 
   // True: there are further ones.
   bool poll() {
-    Stamp from{};
-    if (seen_.size() > looked_back)
-      from = *std::next(seen_.rbegin(), static_cast<std::ptrdiff_t>(looked_back));
-    if (skipped_ > from) from = skipped_;
-    const MessagesPage page = ask_page(common_, place_, "limit=1000&after=" + stamp_text(from));
-    bool fresh = false;
+    const MessagesPage page =
+        ask_page(common_, place_, "limit=1000&after=" + percent_encoded(after_));
+    const bool overlaps = !page.messages.empty() && seen_.contains(page.messages.front().first);
+    if (page.missed && !overlaps) warn_of_missed(place_, after_);
     for (const auto& [stamp, message] : page.messages) {
-      if (!seen_.insert(stamp).second) continue;
-      fresh = true;
-      print_message(common_, stamp, message);
+      if (seen_.insert(stamp).second) print_message(common_, stamp, message);
     }
-    while (seen_.size() > 2 * looked_back) {
-      skipped_ = *seen_.begin();
-      seen_.erase(seen_.begin());
-    }
-    return page.more && fresh;
+    advance(page);
+    if (!page.more || page.messages.empty()) return false;
+    pass(page.messages.back().first);
+    return true;
   }
   void move() { place_ = any_server(common_); }
 
  private:
+  void pass(Stamp stamp) {
+    after_ = stamp_text(stamp);
+    seen_.erase(seen_.begin(), seen_.upper_bound(stamp));
+  }
+  void advance(const MessagesPage& page) {
+    if (page.is_final && !page.messages.empty()) pass(page.messages.back().first);
+    if (page.messages.empty() && !page.next.empty()) after_ = page.next;
+    while (seen_.size() > looked_back) pass(*seen_.begin());
+  }
+
   const Common& common_;
   Place place_;
-  std::set<Stamp> seen_;  // the newest
-  Stamp skipped_;         // behind it all are in seen_
+  std::string after_;
+  std::set<Stamp> seen_;  // after that stamp
 };
 
 }  // namespace
@@ -124,17 +151,18 @@ int messages_read(const Common& common, const std::string& after) {
   std::string from = after.empty() ? "0.0" : after;
   for (;;) {
     const MessagesPage page = ask_page(common, place, "limit=1000&after=" + percent_encoded(from));
+    if (page.missed && from != "0.0") warn_of_missed(place, from);
     for (const auto& [stamp, message] : page.messages) print_message(common, stamp, message);
     if (!page.more || page.messages.empty()) return exit_ok;
     from = stamp_text(page.messages.back().first);
   }
 }
 
-int messages_watch(const Common& common, std::optional<Duration> bound) {
+int messages_watch(const Common& common, std::optional<Duration> bound, const std::string& after) {
   std::signal(SIGINT, [](int) { interrupted = 1; });
   std::signal(SIGTERM, [](int) { interrupted = 1; });
   const Instant end = net::now() + bound.value_or(Duration());
-  MessagesWatcher watcher(common);
+  MessagesWatcher watcher(common, after);
   while (interrupted == 0 && (!bound || net::now() < end)) {
     bool more = false;
     try {

@@ -27,7 +27,10 @@ Word watch_messages_word(const Common& common) {
   Word word("watch", "Print messages as they arrive");
   auto& bound = word.keep<std::optional<Duration>>();
   word.flag("--for TIME", time_into(bound), "Stop after TIME (default: run until Ctrl-C)");
-  asks_servers(word, common, [&] { return messages_watch(common, bound); });
+  auto& after = word.keep<std::string>();
+  word.flag("--after TIME.NODE", after,
+            "Start after this timestamp (default: at the end of the log)");
+  asks_servers(word, common, [&] { return messages_watch(common, bound, after); });
   return word;
 }
 

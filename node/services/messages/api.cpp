@@ -31,6 +31,13 @@ std::optional<Pair> pair_of(std::string_view text) {
   return Pair{*first, *second};
 }
 
+// TIME.NODE does not say which of the node's streams is meant.
+Stamp last_stamp_named(Pair name) {
+  constexpr std::uint64_t last_node = (1U << lamport::node_bits) - 1;
+  const std::uint64_t stream = ~last_node | std::min(name.second, last_node);
+  return {LamportTime(name.first), NodeId(static_cast<std::uint32_t>(stream))};
+}
+
 // Nothing, or the name a client gave.
 std::optional<Origin> origin_in(const net::HttpRequest& request) {
   const auto* key = request.header("idempotency-key");
@@ -158,32 +165,35 @@ net::HttpResponse MessagesApi::read(const net::HttpRequest& request) const {
     return refused(400, "after must be a message timestamp, TIME.NODE");
   const bool tail = *last > 0;
   const std::uint64_t most = std::min(tail ? *last : *limit, largest_limit);
-  auto begin = order.lower_bound(Stamp{LamportTime(from->first), nobody});
-  while (begin != order.end() && begin->first.time.value() == from->first &&
-         node_of(begin->first.node).value() <= from->second)
-    ++begin;
-  if (tail) {
-    begin = order.end();
-    for (std::uint64_t left = most; left > 0 && begin != order.begin(); --left) --begin;
+  if (!tail) {
+    const Stamp reached = last_stamp_named(*from);
+    return {200, "application/json", page(host_.machine().first_after(reached), most, reached), {}};
   }
-  return {200, "application/json", page(begin, most, tail), {}};
+  const auto first = host_.machine().first_after({});
+  auto begin = order.end();
+  for (std::uint64_t left = most; left > 0 && begin != first; --left) --begin;
+  return {200, "application/json", page(begin, most, std::nullopt), {}};
 }
 
-// Of a tail, more are those before it.
-std::string MessagesApi::page(Place next, std::uint64_t most, bool tail) const {
+// Without `after`, the page is the end of the log, and `more` refers to earlier messages.
+std::string MessagesApi::page(Place next, std::uint64_t most, std::optional<Stamp> after) const {
   const lamport::Lamport& machine = host_.machine();
   const auto& order = machine.log().order();
-  bool more = tail && next != order.begin();
+  bool more = !after && next != machine.first_after({});
+  Stamp reached = std::max(after.value_or(Stamp()), machine.log().horizon());
   std::string messages;
   for (; next != order.end() && most > 0; ++next, --most) {
     const std::string message = message_json(next->first);
     if (!messages.empty() && messages.size() + message.size() > page_bytes) break;
     if (!messages.empty()) messages += ',';
     messages += message;
+    reached = next->first;
   }
   more = more || next != order.end();
-  return fmt::format(R"({{"messages":[{}],"more":{},"clock":{}}})", messages, more,
-                     machine.time().value());
+  return fmt::format(
+      R"({{"messages":[{}],"more":{},"clock":{},"next":"{}.{}","missed":{},"final":{}}})", messages,
+      more, machine.time().value(), reached.time.value(), node_of(reached.node).value(),
+      after && machine.log().has_dropped_after(*after), machine.is_order_final());
 }
 
 std::string MessagesApi::message_json(Stamp stamp) const {

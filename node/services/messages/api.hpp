@@ -49,7 +49,8 @@ class MessagesApi {
                                               const lamport::Origin& origin);
   [[nodiscard]] net::HttpResponse counted(Outcome outcome, net::HttpResponse response);
   using Place = std::map<lamport::Stamp, lamport::Number>::const_iterator;
-  [[nodiscard]] std::string page(Place from, std::uint64_t most, bool tail) const;
+  [[nodiscard]] std::string page(Place next, std::uint64_t most,
+                                 std::optional<lamport::Stamp> after) const;
   [[nodiscard]] bool lacks_leader() const;
 
   const Config& config_;

@@ -31,7 +31,7 @@ net::HttpResponse MessagesService::read_backup(std::string_view cursor) const {
   }
   BackupPage page;
   if (bytes < page_bytes)
-    records.emplace_back(lamport::Summary{{}, nobody, machine.time(), log.dropped(), {}});
+    records.emplace_back(machine.summary_for_backup(progress.second));
   else
     wire::encode(progress, page.cursor);
   wire::encode(records, page.records);

@@ -82,6 +82,8 @@ void MessagesDriver::log_obstacle() {
   log_.warning(obstacle == Obstacle::no_majority
                    ? "cannot lead the message log, because no majority answers; check the other "
                      "members and the network in both directions"
+               : obstacle == Obstacle::behind
+                   ? "cannot lead the message log until it has copied the messages that it missed"
                : obstacle == Obstacle::full_disk
                    ? "cannot lead the message log, because the disk is full; free some space"
                    : "cannot lead the message log, because a write is overdue; check the disk");
@@ -106,9 +108,9 @@ void MessagesDriver::end_of_burst(Duration sync) {
 
 void MessagesDriver::send(NodeId to, lamport::Message&& message) {
   if (const auto* copies = std::get_if<lamport::Copies>(&message)) {
-    counts_.sent += copies->entries.size();
+    if (!lamport::is_note(copies->entries)) counts_.sent += copies->entries.size();
   } else if (const auto* named = std::get_if<lamport::MemberCopies>(&message)) {
-    counts_.sent += named->entries.size();
+    if (!lamport::is_note(named->entries)) counts_.sent += named->entries.size();
   } else if (std::holds_alternative<lamport::Forward>(message)) {
     ++counts_.sent;
   }

@@ -60,7 +60,7 @@ void draw_lamport_settings(Sketch& sketch) {
   draw_limits(sketch, config);
   sketch.stage.beat = timing.silence;
   draw_rosters(sketch, config);
-  if (config.contains("members") && dice.one_in(4))
+  if (config.contains("members") && dice.one_in(3))
     config["keep_bytes"] = dice.pick({"300 B", "2 KiB"});
   if (config.contains("members") && dice.one_in(6))
     config["keep_for"] = dice.span(timing.silence, timing.silence * 8);
@@ -132,10 +132,12 @@ void draw_lamport_workload(Sketch& sketch) {
   Dice& dice = sketch.dice;
   const Json load = dice.one_in(10) ? draw_lamport_backlog(sketch) : draw_light_load(sketch);
   sketch.scenario["workload"] = load;
-  // With a damaged disk or a list of members, no further node may be lost.
+  // With a damaged disk, in multicast mode or with fewer voters, no further node may be lost.
   const Json config = sketch.scenario.value("config", Json::object());
   const bool may_lose_more = sketch.stage.nodes >= 3 && !sketch.scenario.contains("budget") &&
-                             !config.contains("members") && !config.contains("mode");
+                             !config.contains("mode") &&
+                             !(config.contains("members") && sketch.stage.members_change) &&
+                             config.value("members", sketch.stage.nodes) == sketch.stage.nodes;
   if (sketch.owes && may_lose_more && dice.one_in(2)) draw_lamport_lasting_fault(sketch);
 }
 
@@ -156,13 +158,19 @@ bool log_goes_on(const Scenario& scenario, std::size_t lost) {
   return majority_goes_on(scenario, lost);
 }
 
-// One-way links are survived if every disk works and no node picks the messages that it sends. A
-// leader could otherwise be answered by a majority that stores nothing.
-bool survives_one_way(const Scenario& scenario, const Harms& harms) {
-  return !harms.bad_disks &&
-         std::none_of(scenario.faults.begin(), scenario.faults.end(), [](const Fault& fault) {
-           return spec_of(fault.action).corrupts == Corrupts::word;
-         });
+// Bully cannot work if a node picks the messages that it sends.
+bool has_selective_sender(const Scenario& scenario) {
+  return std::any_of(scenario.faults.begin(), scenario.faults.end(), [](const Fault& fault) {
+    return spec_of(fault.action).corrupts == Corrupts::word;
+  });
+}
+
+// If all nodes are voters throughout, a majority of the nodes is a majority of the voters.
+bool keeps_enough_voters(const Scenario& scenario, const Harms& harms) {
+  const RosterSettings rosters = roster_settings(scenario);
+  return rosters_go_on(scenario, harms) ||
+         (rosters.named && rosters.members == scenario.nodes &&
+          !has_fault<ChangeMembers>(scenario) && !has_fault<Wipe>(scenario));
 }
 
 // A word of a clock that has run ahead waits for the disk.
@@ -170,15 +178,14 @@ std::optional<Duration> owes_lamport(const Scenario& scenario, const Harms& harm
   const lamport::Config config = lamport_settings(scenario);
   const bully::Config& bully = config.election;
   const Duration way = longest_message(scenario, false) + longest_of(scenario.disk.latency);
-  const bool late_copies = scenario.network.duplicate_by > Duration(0);
   const auto clients = clients_need(scenario, harms);
   const auto backlog = time_for_backlog(scenario, config, harms, way);
-  if (late_copies || !clients || !backlog || !rosters_go_on(scenario, harms)) return std::nullopt;
-  if (harms.one_way && !survives_one_way(scenario, harms)) return std::nullopt;
+  if (!clients || !backlog || !keeps_enough_voters(scenario, harms)) return std::nullopt;
+  if (harms.one_way && has_selective_sender(scenario)) return std::nullopt;
   // Clients go on asking those who are no members.
   const std::int64_t rounds = roster_settings(scenario).members == 0 ? 1 : 3;
-  const Duration copying =
-      (config.sync * 20 + way * 20 + *clients) * rounds + harms.late + *backlog;
+  const Duration copying = (config.sync * 20 + way * 20 + *clients) * rounds + harms.late +
+                           *backlog + scenario.network.duplicate_by;
   if (config.mode == lamport::Mode::multicast) return copying;
   const bool quick = way * 2 < bully.answer_timeout &&
                      bully.answer_timeout + way * 2 < bully.coordinator_timeout &&

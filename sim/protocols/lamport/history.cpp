@@ -16,7 +16,7 @@ void LamportRules::append_to(std::string& key) const {
   }
 }
 
-// The other members serve metrics and coverage conditions.
+// The other members serve metrics, coverage conditions and rules that a search does not claim.
 std::string LamportWatch::history() const { return state_key(rules_, asked_); }
 
 // "happened-before" needs vector clocks beside the messages, which a search does not carry. The

@@ -37,12 +37,11 @@ void LamportRules::started(NodeId id, const std::vector<lamport::Record>& durabl
   if (node.folder != folder) {
     lost_[{id, std::exchange(node.folder, folder)}] = node.durable;
     node.told = {};
-    node.shown = 0;
     causes_.replaced(id.value() - 1);
   }
   node.issued = RecordSeq{};
   const auto lost = std::exchange(node.writes, {});
-  node.delivered = 0;
+  node.delivered = node.shown = 0;
   causes_.crashed(id.value() - 1);
   node.durable = lamport::summary_in(durable).dropped;
   for (const auto& record : durable) {
@@ -200,7 +199,7 @@ std::size_t LamportRules::copies(const Seats& of, Origin origin) const {
 void LamportRules::told(Instant now, NodeId id, const Roster& told) {
   if (!rosters_.emplace(told.number, told).second || told != roster() || told.is_joint()) return;
   for (const Origin& origin : acknowledged_) {
-    if (copies(told.voters, origin) <= told.voters.size() / 2 && !holds(dropped_, origin))
+    if (copies(told.voters, origin) <= told.voters.size() / 2)
       broke("message lost", to_text(origin) + " was not handed over to " + to_text(told), id, now);
   }
 }
@@ -229,7 +228,7 @@ void LamportRules::acknowledged(Instant now, NodeId id, Origin origin) {
   }
   const std::size_t copies = this->copies(*of, origin);
   const std::size_t wanted = all ? of->size() : of->size() / 2 + 1;
-  if (copies < wanted && !holds(dropped_, origin)) {
+  if (copies < wanted) {
     broke("acknowledged too early",
           to_text(origin) + " is held by " + std::to_string(copies) + ", not by " +
               std::to_string(wanted),
@@ -242,7 +241,7 @@ void LamportRules::judge_shown(Instant now, NodeId id, const lamport::Log& log) 
   if (mode_ == Mode::multicast) return;
   std::size_t& shown = at(id).shown;
   const std::size_t is = log.order().size();
-  if (is < shown && !has_dropped()) {
+  if (is < shown && log.horizon() == Stamp()) {
     broke("message lost",
           "the log had " + std::to_string(shown) + " messages and now has " + std::to_string(is),
           id, now);
@@ -286,6 +285,32 @@ void LamportRules::judge_quiet(Instant now, const std::vector<Group>& groups, Du
   quiet_ = look(now, groups);
 }
 
+void LamportRules::judge_end(Instant now, const std::vector<Group>& groups) {
+  if (has_compared_ || groups.size() != 1 || acknowledged_.empty()) return;
+  const auto& logs = groups.front().logs;
+  for (const Seat& voter : roster().voters) {
+    if (std::none_of(logs.begin(), logs.end(), [&](auto& log) { return log.first == voter.node; }))
+      return;
+  }
+  std::set<Origin> expected = look(now, groups).shown.front();
+  expected.insert(acknowledged_.begin(), acknowledged_.end());
+  for (const auto& [node, log] : logs) {
+    if (log->durable() != logs.front().second->durable() || log->order().size() < expected.size() ||
+        log->last_shown() != logs.front().second->last_shown())
+      return;
+  }
+  judge_group(now, groups.front(), expected);
+  has_compared_ = true;
+}
+
+// The messages that this log may lack, because it tells its readers that it has dropped them.
+std::set<Origin> LamportRules::beyond_retention(const lamport::Log& log) const {
+  std::set<Origin> origins;
+  for (auto next = stamps_.begin(); next != stamps_.end() && next->first <= log.horizon(); ++next)
+    origins.insert(next->second.first);
+  return origins;
+}
+
 void LamportRules::judge_group(Instant now, const Group& group, const std::set<Origin>& expected) {
   std::map<Origin, Stamp> first;
   for (const auto& [node, log] : group.logs) {
@@ -295,8 +320,9 @@ void LamportRules::judge_group(Instant now, const Group& group, const std::set<O
       if (!shown.emplace(origin, stamp).second)
         broke("message twice", to_text(origin) + " appears twice in the log", node, now);
     }
+    const std::set<Origin> dropped = beyond_retention(*log);
     for (const Origin& origin : expected) {
-      if (holds(dropped_, origin)) continue;
+      if (dropped.contains(origin)) continue;
       const auto found = shown.find(origin);
       if (found == shown.end()) {
         const bool safe = acknowledged_.contains(origin);

@@ -56,13 +56,16 @@ class LamportRules {
   // In quiet times. What a group shows at one such look, all of it shows at one that is `patience`
   // later, as equals; and where a majority is, all that was acknowledged is there.
   void judge_quiet(Instant now, const std::vector<Group>& groups, Duration patience);
+  // At the end of a run, quiet or not. If every voter has every message, the logs are compared.
+  void judge_end(Instant now, const std::vector<Group>& groups);
   void disturbed() {
     quiet_.reset();
     has_compared_ = false;
   }
   // Whether the logs of some group were compared after the last disturbance.
   [[nodiscard]] bool has_compared() const { return has_compared_; }
-  // At any time: a node keeps what it showed.
+  void forget_shown(NodeId node) { at(node).shown = 0; }
+  // At any time: a running node keeps what it showed.
   void judge_shown(Instant now, NodeId node, const lamport::Log& log);
 
   // Reports the first violation of each rule.
@@ -88,7 +91,7 @@ class LamportRules {
     FolderId folder;
     lamport::Counts durable;               // or passed over
     std::size_t delivered = 0;             // multicast: in this life
-    std::size_t shown = 0;                 // replicated: ever
+    std::size_t shown = 0;                 // replicated: in this life
   };
   struct Quiet {
     Instant at;
@@ -101,6 +104,7 @@ class LamportRules {
   [[nodiscard]] std::size_t copies(const Seats& of, lamport::Origin origin) const;
   [[nodiscard]] const Roster& roster() const { return rosters_.rbegin()->second; }
   [[nodiscard]] Quiet look(Instant now, const std::vector<Group>& groups) const;
+  [[nodiscard]] std::set<lamport::Origin> beyond_retention(const lamport::Log& log) const;
   void judge_group(Instant now, const Group& group, const std::set<lamport::Origin>& expected);
 
   lamport::Mode mode_;

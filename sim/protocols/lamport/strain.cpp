@@ -31,16 +31,18 @@ Json draw_victims(Sketch& sketch) {
   return victims;
 }
 
-// Each link between one node and the others is cut in neither, one or both directions.
+// Each link between one node and the others is cut in neither, one or both directions. If the
+// majority can spare another node, that one may get a bad disk.
 void draw_one_way_cuts(Sketch& sketch) {
   Dice& dice = sketch.dice;
   const std::uint32_t nodes = sketch.stage.nodes;
   const std::uint32_t one = dice.one_in(2) ? nodes : dice.between(1, nodes);
+  const bool is_heard_by_all = dice.one_in(2);
   Json deaf_to = Json::array();
   Json mute_to = Json::array();
   for (std::uint32_t other = 1; other <= nodes; ++other) {
     if (other != one && dice.one_in(2)) deaf_to.push_back(node_name(other));
-    if (other != one && dice.one_in(2)) mute_to.push_back(node_name(other));
+    if (other != one && !is_heard_by_all && dice.one_in(2)) mute_to.push_back(node_name(other));
   }
   const auto cut = [&](const Json& from, const Json& to) {
     sketch.scenario["faults"].push_back(
@@ -48,6 +50,24 @@ void draw_one_way_cuts(Sketch& sketch) {
   };
   if (!deaf_to.empty()) cut(deaf_to, node_name(one));
   if (!mute_to.empty()) cut(node_name(one), mute_to);
+  if (nodes < 5 || dice.one_in(4)) return;
+  const char* const fault = dice.pick({"full_disk", "stall_disk"});
+  const std::uint32_t other = (one - 1 + dice.between(1, nodes - 1)) % nodes + 1;
+  sketch.scenario["faults"].push_back({{"at", to_text(sketch.calm)}, {fault, node_name(other)}});
+}
+
+// The highest node is heard by all and hears a bare majority, of which one node has a bad disk.
+void draw_hollow_majority(Sketch& sketch) {
+  const std::uint32_t nodes = sketch.stage.nodes;
+  const std::uint32_t bad = sketch.dice.between(1, nodes - 1);
+  const char* const fault = sketch.dice.pick({"full_disk", "stall_disk"});
+  Json deaf_to = Json::array();
+  for (std::uint32_t i = 0; i < (nodes - 1) / 2; ++i)
+    deaf_to.push_back(node_name((bad + i) % (nodes - 1) + 1));
+  Json& faults = sketch.scenario["faults"];
+  faults.push_back(
+      {{"at", to_text(sketch.calm)}, {"cut", {{"from", deaf_to}, {"to", node_name(nodes)}}}});
+  faults.push_back({{"at", to_text(sketch.calm)}, {fault, node_name(bad)}});
 }
 
 // Nothing: a closed loop without pauses.
@@ -99,7 +119,8 @@ void draw_lamport_lasting_fault(Sketch& sketch) {
   Dice& dice = sketch.dice;
   undo_everything(sketch);
   sketch.calm = sketch.calm + sketch.stage.beat * dice.between(1, 12);
-  const std::string kind = dice.pick({"full_disk", "stall_disk", "isolate", "cut"});
+  if (sketch.stage.nodes >= 5 && dice.one_in(3)) return draw_hollow_majority(sketch);
+  const std::string kind = dice.pick({"full_disk", "stall_disk", "isolate", "cut", "cut"});
   if (kind == "cut") return draw_one_way_cuts(sketch);
   Json target = draw_victims(sketch);
   if (kind == "isolate") target = {{"who", target}, {"way", dice.pick({"in", "out"})}};

@@ -69,6 +69,7 @@ std::optional<std::string> LamportTraffic::sent(NodeId node, NodeId to,
 // the last loss, plus a first window. That makes twice the new bytes; the rule allows three times.
 std::optional<std::string> LamportTraffic::count(Link& link,
                                                  const std::vector<lamport::Entry>& entries) {
+  if (lamport::is_note(entries)) return std::nullopt;
   for (const lamport::Entry& entry : entries) {
     const std::uint64_t bytes = lamport::Log::entry_bytes + entry.text.size();
     largest_ = std::max(largest_, bytes);

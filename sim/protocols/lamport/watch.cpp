@@ -19,13 +19,18 @@ LamportWatch::LamportWatch(const Scenario& scenario)
       patience_(lamport_patience(lamport_settings(scenario))),
       named_(roster_settings(scenario).members > 0),
       leads_(scenario.nodes),
-      is_full_(scenario.nodes) {}
+      is_full_(scenario.nodes),
+      readers_(scenario.nodes),
+      is_final_(scenario.nodes),
+      begins_mixed_(!roster_settings(scenario).named &&
+                    rules_.mode() == lamport::Mode::replicated) {}
 
 void LamportWatch::started(Instant, NodeId node, const std::vector<lamport::Record>& durable,
                            std::uint32_t wiped) {
   const Seat seat = seat_of(node, wiped, static_cast<std::uint32_t>(leads_.size()));
   rules_.started(node, durable, named_ ? seat.folder : FolderId());
   traffic_.started(node);
+  readers_[node.value() - 1] = {};
   is_full_[node.value() - 1] = false;
 }
 
@@ -36,7 +41,13 @@ void LamportWatch::stepped(Instant now, NodeId node, const lamport::Lamport& mac
   for (const auto& effect : effects) look_at(now, node, effect);
   rules_.step_ends(node);
   traffic_.step_ends(node);
+  // The first term withdraws provisional messages that its leader lacked, and stamps them again.
+  if (machine.is_order_final() && !is_final_[node.value() - 1]) rules_.forget_shown(node);
+  is_final_[node.value() - 1] = machine.is_order_final();
   rules_.judge_shown(now, node, machine.log());
+  if (!begins_mixed_ || machine.is_order_final()) read_along(node, machine);
+  for (auto& [rule, text] : promises_.take_breaches())
+    rules_.broke(rule, std::move(text), node, now);
   const std::size_t shown = machine.log().order().size();
   changed_ = changed_ || std::holds_alternative<TimerFired<lamport::Timer>>(event);
   longest_log_ = std::max(longest_log_, shown);
@@ -52,6 +63,32 @@ void LamportWatch::stepped(Instant now, NodeId node, const lamport::Lamport& mac
   changes_ += last_coordinator_ != nobody && last_coordinator_ != node;
   last_coordinator_ = node;
   since_ = now;
+}
+
+// Reading takes no step of the node, so it does not change the run.
+void LamportWatch::read_along(NodeId node, const lamport::Lamport& machine) {
+  auto& [after, retained] = readers_[node.value() - 1];
+  const lamport::Log& log = machine.log();
+  const auto& order = log.order();
+  promises_.dropped(log.horizon());
+  for (bool more = !order.empty() && after < order.rbegin()->first; more;) {
+    const lamport::Messages page = machine.page({{}, after});
+    promises_.read(after, page);
+    for (const lamport::Entry& entry : page.entries)
+      retained.emplace_hint(retained.end(), after = entry.stamp, entry.origin);
+    more = page.more;
+  }
+  if (retained.size() <= order.size()) return;
+  // Retention has dropped some. A slow reader, just before the last of them, has to be told.
+  const auto oldest = machine.first_after({});
+  lamport::Stamp slow;
+  std::erase_if(retained, [&](const auto& message) {
+    if (order.contains(message.first)) return false;
+    if (oldest != order.end()) promises_.outlived(message.second, oldest->first);
+    slow = {message.first.time.previous(), nobody};
+    return true;
+  });
+  promises_.read(slow, machine.page({{}, slow, 2}));
 }
 
 void LamportWatch::crashed(Instant, NodeId node, const lamport::Lamport&) {
@@ -75,6 +112,7 @@ void LamportWatch::look_at(Instant now, NodeId node, const Event<Alphabet>& even
     if (const auto* post = std::get_if<lamport::Post>(&requested->request)) {
       rules_.heard(now, node, post->time, machine.time());
       asked_[requested->id] = post->origin;
+      promises_.posted(post->origin);
     }
   } else if (const auto* durable = std::get_if<Persisted>(&event)) {
     rules_.told_durable(node, durable->upto);
@@ -93,8 +131,10 @@ void LamportWatch::look_at(Instant now, NodeId node, const Effect<Alphabet>& eff
     rules_.said(now, node, std::visit([](const auto& any) { return any.time; }, answer->reply));
     const auto asked = asked_.find(answer->id);
     if (asked == asked_.end()) return;
-    if (std::holds_alternative<lamport::Posted>(answer->reply))
+    if (const auto* posted = std::get_if<lamport::Posted>(&answer->reply)) {
       rules_.acknowledged(now, node, asked->second);
+      if (!begins_mixed_) promises_.acknowledged(asked->second, posted->stamp);
+    }
     asked_.erase(asked);
   } else if (const auto* persist = std::get_if<Persist<lamport::Record>>(&effect)) {
     for (const auto& record : persist->records) rules_.persisted(now, node, record);
@@ -109,6 +149,7 @@ void LamportWatch::look_at(Instant now, NodeId node, const lamport::Notice& noti
   } else if (const auto* stamped = std::get_if<lamport::Stamped>(&notice)) {
     ++stamps_;
     rules_.stamped(now, node, stamped->stamp);
+    promises_.stamped(stamped->origin, stamped->stamp);
     unshown_.emplace(stamped->stamp, now);
   } else if (const auto* shown = std::get_if<lamport::Shown>(&notice)) {
     rules_.shown(now, node, shown->stamp);
@@ -139,7 +180,8 @@ bool LamportWatch::settled(const Cluster<lamport::Lamport>& cluster) const {
   });
 }
 
-void LamportWatch::judge_quiet(Instant now, const Cluster<lamport::Lamport>& cluster) {
+std::vector<LamportRules::Group> LamportWatch::groups_of(
+    const Cluster<lamport::Lamport>& cluster) const {
   std::vector<LamportRules::Group> groups;
   for (const EndpointSet& set : cluster.groups) {
     auto& group = groups.emplace_back();
@@ -148,7 +190,15 @@ void LamportWatch::judge_quiet(Instant now, const Cluster<lamport::Lamport>& clu
         group.logs.emplace_back(NodeId(n + 1), &cluster.machines[n]->log());
     }
   }
-  rules_.judge_quiet(now, groups, patience_);
+  return groups;
+}
+
+void LamportWatch::judge_quiet(Instant now, const Cluster<lamport::Lamport>& cluster) {
+  rules_.judge_quiet(now, groups_of(cluster), patience_);
+}
+
+void LamportWatch::finished(Instant now, const Cluster<lamport::Lamport>& cluster) {
+  rules_.judge_end(now, groups_of(cluster));
 }
 
 void LamportWatch::add_witnesses(std::set<std::string>& witnesses) const {
@@ -179,7 +229,17 @@ void LamportWatch::add_figures(std::vector<std::pair<std::string, double>>& figu
 
 void LamportWatch::list_checks(CheckList& checks) const {
   if (rules_.mode() != lamport::Mode::multicast) checks.remove("order differs");
-  if (rules_.has_compared()) return;
+  if (begins_mixed_) {
+    for (const char* rule : {"real-time order", "dropped too early"})
+      checks.waived(rule, "config.named");
+  }
+  if (rules_.has_compared()) {
+    for (const char* rule : {"logs differ", "message twice"}) {
+      const auto listed = checks.entries().find(rule);
+      if (listed != checks.entries().end() && !listed->second.waived) checks.judged(rule);
+    }
+    return;
+  }
   // Only the comparison of the logs shows that an acknowledged message is missing.
   CheckList::Entry gap = {.reason = "the logs were never compared after the last fault",
                           .remedy = "reconnect all nodes, and make the run longer"};

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/lamport/lamport.hpp"
+#include "sim/protocols/lamport/promises.hpp"
 #include "sim/protocols/lamport/rules.hpp"
 #include "sim/protocols/lamport/traffic.hpp"
 #include "sim/world/faults/rewrite.hpp"
@@ -37,7 +38,7 @@ class LamportWatch {
   // minority may instead have none.
   [[nodiscard]] bool settled(const Cluster<lamport::Lamport>& cluster) const;
   void judge_quiet(Instant now, const Cluster<lamport::Lamport>& cluster);
-  void finished(Instant, const Cluster<lamport::Lamport>&) {}
+  void finished(Instant now, const Cluster<lamport::Lamport>& cluster);
   [[nodiscard]] std::optional<Instant> leader_since() const {
     return coordinators_ == 1 ? std::optional(since_) : std::nullopt;
   }
@@ -51,6 +52,14 @@ class LamportWatch {
   [[nodiscard]] std::string history() const;
 
  private:
+  struct LogReader {
+    lamport::Stamp after;
+    std::map<lamport::Stamp, lamport::Origin> retained;  // read, and not dropped since
+  };
+
+  void read_along(NodeId node, const lamport::Lamport& machine);
+  [[nodiscard]] std::vector<LamportRules::Group> groups_of(
+      const Cluster<lamport::Lamport>& cluster) const;
   void look_at(Instant now, NodeId node, const Event<Alphabet>& event,
                const lamport::Lamport& machine);
   void look_at(Instant now, NodeId node, const Effect<Alphabet>& effect);
@@ -71,6 +80,10 @@ class LamportWatch {
   Duration longest_wait_;  // from a stamp to where it is shown by whoever stamped it
   std::size_t longest_log_ = 0;
   std::uint64_t elections_ = 0, changes_ = 0, stamps_ = 0, causality_ = 0, merged_ = 0, gaps_ = 0;
+  LamportPromises promises_;
+  std::vector<LogReader> readers_;  // by node
+  std::vector<bool> is_final_;      // the order at that node
+  bool begins_mixed_;               // posts are acknowledged as by a version without terms
 };
 
 }  // namespace lockstep::sim

@@ -57,7 +57,7 @@ TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
       {"bully", {"f3eaa2dfede72b2d", "0a5b58956c83303c", "2585aefaa0cbb6d8", "b66704a599aed6c0"}},
       {"advanced_bully",
        {"bf30a7d9e304144a", "390b018423a33b44", "0c6b4babf989bc7e", "9992c98649fa50d3"}},
-      {"lamport", {"e97b34929764cb21", "89d1324b05df6b88", "d649e93cb5a27085", "711faba10af9af9d"}},
+      {"lamport", {"51596cbeb288c722", "cc1e8eebd819d6d3", "c2316196353a5327", "d620ea8360fc2589"}},
       {"flood", {"94e0f6a0a1063cc3", "41e256e05bdae521", "a7daccd2e0a2fdfd", "6d8bda334053029f"}},
   };
   for (const auto& entry : expected) {

@@ -22,7 +22,9 @@ class LamportFacts {
     this.status = status;
     this.at = now;
     // Not every message comes by itself: many at once do not, and the order of two may change.
-    if (everShown(status.log) !== this.known) this.askMessages();
+    const {last} = status.log;
+    const lacksLast = last && ![...this.messages.values()].some((one) => byStamp(one, {stamp: last}) >= 0);
+    if (lacksLast || everShown(status.log) !== this.known) this.askMessages();
   }
   takeMessage(message) {
     const before = this.messages.get(message.origin);
