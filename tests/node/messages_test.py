@@ -278,6 +278,7 @@ def stream_of(place):
 
 
 def check_stream(cluster):
+    check(until(lambda: same_everywhere(cluster)), "the earlier messages are visible before the stream begins")
     texts = stream_of(cluster.api[2])
     seen = next(texts)
     while "lamport" not in seen:
