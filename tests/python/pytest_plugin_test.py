@@ -85,6 +85,13 @@ class Plugin(Project):
                                       [test for test in tests if test.partition("::")[0] not in left_out])
                 self.assertEqual(", ".join(re.findall(r"not run: (.*) \(", output)), ", ".join(left_out))
 
+    def test_a_pattern_does_not_match_the_output_of_an_earlier_run(self):
+        (self.folder / "results/pytest").mkdir(parents=True)
+        for name in ("a.json", "results/pytest/summary.json"):
+            self.write(name, "{}")
+        self.write("pytest.ini", "[pytest]\nlockstep_scenarios = **/*.json\n")
+        self.assertEqual(re.findall(r"(?m)^\S+::scenario$", self.pytest("--collect-only")), ["a.json::scenario"])
+
     def test_a_file_in_both_settings_is_run_and_fuzzed(self):
         self.protocol(PROTOCOL % False)
         self.scenario(expect={"violates": "few peers"})

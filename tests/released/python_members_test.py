@@ -49,6 +49,12 @@ class Base(Machine):
 class Mixin:
     NAME = 7
 class Base(Machine, Mixin): ...""",
+    "setter of a later base class": """
+class Mixin:
+    NAME = property(lambda self: self.kept, lambda self, value: setattr(self, "kept", value + 1))
+class Base(Machine, Mixin):
+    def __init__(self):
+        self.NAME = 6""",
     "forwarded": """
 class State:
     NAME = 7

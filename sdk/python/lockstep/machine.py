@@ -5,7 +5,7 @@ import random
 import typing
 from typing import Any, Callable, Iterable, NamedTuple, Sequence, TypeVar
 
-from ._internal.added_members import FromScenario, added_method
+from ._internal.added_members import FromScenario, added_method, expose_hidden_setters
 from ._internal.copying import copy_of
 from ._internal.encoding import Json, dumps, notice_payload, payload_of, quote
 from ._internal.registry import mark
@@ -140,6 +140,10 @@ class Machine:
     library: Library | None
 
     _lockstep: Runtime
+
+    def __init_subclass__(cls, **options: Any) -> None:
+        super().__init_subclass__(**options)
+        expose_hidden_setters(cls, Machine)
 
     def start(self) -> None:
         """Called at every start, after the @on_record handlers have received the durable records."""

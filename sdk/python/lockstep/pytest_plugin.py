@@ -36,6 +36,7 @@ STRICT_HELP = "fail a scenario or campaign if a declared check was never judged"
 TESTS = {"lockstep_scenarios": "scenario", "lockstep_protocols": "campaign"}  # the test that each setting asks for
 CONFIGURED = pytest.StashKey[dict[pathlib.Path, list[str]]]()  # the tests of each file that the settings name
 MAX_LISTED_FILES = 10
+OUTPUT = "results/pytest"
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -60,7 +61,9 @@ def pytest_configure(config: pytest.Config) -> None:
     for setting, test in TESTS.items():
         for pattern in config.getini(setting):
             matches = sorted(folder.glob(os.path.relpath(folder / pattern, folder)))
-            found = [path for path in matches if not path.is_dir()]  # a broken link becomes a test that fails
+            # A broken link becomes a test that fails. The plugin's own output matches only a pattern that names it.
+            found = [path for path in matches if not path.is_dir()
+                     and (OUTPUT in pattern or not path.is_relative_to(config.rootpath / OUTPUT))]
             if not found:
                 raise pytest.UsageError(f"{setting}: no file in {folder} matches '{pattern}'; correct the pattern")
             for path in found:
@@ -74,7 +77,7 @@ class _Simulator:
 
     def __init__(self, test: pytest.Item) -> None:
         self.test, self.config = test, test.config
-        self.out = self.config.rootpath / "results" / "pytest" / re.sub(r"[^\w.-]+", "-", test.nodeid)[-200:]
+        self.out = self.config.rootpath / OUTPUT / re.sub(r"[^\w.-]+", "-", test.nodeid)[-200:]
         self.strict = bool(self.config.getoption("lockstep_strict") or self.config.getini("lockstep_strict"))
 
     def run(self, scenario: Place, /, *, fabric: str | None = None, strict: bool = False, **changes: Any) -> Run:
@@ -222,7 +225,11 @@ def pytest_collection_modifyitems(session: pytest.Session, config: pytest.Config
     collected = {item.path for item in items if isinstance(item, SimulatorTest)}
     for path in config.stash[CONFIGURED]:
         if path not in collected and _is_selected(config, path):
-            items.extend(session.genitems(_collector(session, path)))
+            try:
+                items.extend(session.genitems(_collector(session, path)))
+            except pytest.skip.Exception as skip:
+                raise pytest.UsageError(f"{path} cannot run, because a conftest.py skips its folder ({skip.msg}); "
+                                        "move the file, or leave it out with --ignore") from None
 
 
 def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> None:

@@ -1,6 +1,7 @@
 """Members that Machine has gained since its first release. An older protocol may use their names for something else."""
 
 import dataclasses
+import inspect
 import sys
 import typing
 from typing import Any, Callable, Generic, TypeVar
@@ -66,3 +67,13 @@ class _AddedMethod(AddedMember[Any]):
 def added_method(method: _Method) -> _Method:
     """Makes a method an AddedMember."""
     return typing.cast(_Method, _AddedMethod(method))
+
+
+def expose_hidden_setters(owner: type, home: type) -> None:
+    """An AddedMember sees no assignment. So `owner` takes over each property or slot of a later base that one hides."""
+    later = owner.__mro__[owner.__mro__.index(home) + 1:]
+    for name, member in vars(home).items():
+        if isinstance(member, AddedMember) and inspect.getattr_static(owner, name) is member:
+            hidden = next((vars(base)[name] for base in later if name in vars(base)), None)
+            if inspect.isdatadescriptor(hidden):
+                setattr(owner, name, hidden)
