@@ -35,7 +35,7 @@ from test_records import changed_files  # noqa: E402
 
 def git(*words):
     """What git prints; nothing where it cannot tell."""
-    done = subprocess.run(["git", "-C", ROOT, *words], capture_output=True, text=True)
+    done = subprocess.run(["git", "-C", ROOT, "-c", "core.quotePath=false", *words], capture_output=True, text=True)
     return done.stdout.splitlines() if done.returncode == 0 else []
 
 
@@ -178,6 +178,10 @@ def self_test():
                 file.write(text)
         found, missing = check([os.path.relpath(os.path.join(folder, name), ROOT) for name in BAD])
         failures = [f"{name}: no finding of {word}" for name, (_, word) in BAD.items() if word not in "".join(found)]
+        os.rename(os.path.join(folder, "flake.py"), os.path.join(folder, "señal.py"))
+        git("init", folder)
+        if "señal.py" not in git("-C", folder, "ls-files", "--others"):
+            failures.append("a file whose name is not ASCII is not listed")
     if not exempt_files() or "tests/lint/lint.py" in exempt_files():
         failures.append("exempt.txt: empty, or it names this script")
     for changed, expected in ((["a.py", "old.py"], ["a.py"]), ([], []), (None, ["a.py", "b.py"]),
