@@ -39,12 +39,22 @@ TEXT
 # Both stay empty for the short tests.
 read_arguments() {
   local word
-  tiers='' suites='' options=() lists=0 selects=0 by_name=0 lints=0
-  for word in "$@"; do
+  tiers='' suites='' options=() lists=0 selects=0 pattern='.' lints=0
+  while (($#)); do
+    word=$1 && shift
     case $word in
       help | -h | --help) help && exit ;;
       -N | --show-only*) options+=("$word") lists=1 ;;
-      -R*) options+=("$word") selects=1 by_name=1 ;;
+      -[REIOLj] | -LE | --*-regex | --label-exclude | --parallel | --timeout | --repeat | --output-log)
+        if (($# == 0)); then complain "$word needs a value; see ctest --help" && exit 64; fi
+        case $word in
+          -R | --tests-regex) pattern=$1 selects=1 ;;
+          -L* | --label-*) options+=("$word" "$1") selects=1 ;;
+          *) options+=("$word" "$1") ;;
+        esac
+        shift
+        ;;
+      -R*) pattern=${word#-R} selects=1 ;;
       -L* | --rerun-failed) options+=("$word") selects=1 ;;
       -*) options+=("$word") ;;
       quick) tiers+='|quick' ;;
@@ -75,6 +85,7 @@ select_tests() {
   while IFS=: read -r name tier builds packages stage; do
     [[ $stage == "$wanted_stage" || $tier =~ ^(${tiers#|})$ || $name =~ ^(${suites#|})([._/-].*)?$ ||
       ($tiers == *rest* && $tier != full && -z $stage) ]] || continue
+    [[ $name =~ $pattern ]] || continue
     # The full tier checks all files instead.
     [[ $tiers != *full* || $name != *.changed ]] || continue
     names+=("${name//./[.]}")
@@ -117,7 +128,6 @@ run_tests() {
   ((lists)) || set_up_tests
   rm -f -- "$results"
   selection=(-R "^($(IFS='|' && printf '%s' "${names[*]}"))\$")
-  if ((by_name)); then selection=(); fi
   [[ ! -v _LOCKSTEP_RELEASE ]] || resume=(python3 -B "$root/tools/release_passes.py" full '')
   # Two slots for each core (tools/cmake/tests.cmake), and three more, because no test keeps its cores busy all the time.
   "${build_env[@]}" "${resume[@]}" ctest --test-dir build --output-on-failure --output-junit "$results" \
@@ -127,15 +137,17 @@ run_tests() {
 
 # The first stage needs only a small build, so its results come early.
 run_short_tests() {
-  local stage
+  local stage skipped=()
   for stage in 1 2; do
     select_tests "$stage"
     printf 'Short tests, stage %d of 2\n' "$stage"
     run_tests || exit
+    if [[ -e $results ]]; then mapfile -t -O "${#skipped[@]}" skipped < <(records skipped "$results"); fi
     printf '\n'
   done
+  if ((${#skipped[@]})); then printf '%s\n' "${skipped[@]}"; fi
   awk -F: '$5 == "" { ++left[$2 == "full"] } END {
-    print "The short tests passed. They leave out:"
+    print "The short tests leave out:"
     printf "  ./lockstep test rest      %d tests that CI also runs: the simulator, other protocols, unmodified servers,\n", left[0]
     print  "                            command lines, more clusters, released data and the linters"
     printf "  ./lockstep test full      %d more tests: browsers, plots and the commands in the manual\n", left[1]

@@ -182,11 +182,17 @@ has out './lockstep test rest      3 tests'
 has out './lockstep test full      2 more tests'
 entry test rest
 has calls '-R ^(core[.]kv|tidy[.]self_test|lint[.]changed)$'
+entry test -E core.kv -j 1
+has calls '-R ^(core[.]raft)$ -E core.kv -j 1'
+entry test core -R 'kv|node'
+has calls '-R ^(core[.]kv)$'
+entry test -R
+is 'exit code' "$code" 64
 for failing in raft node; do
   action ctest "[[ \${*: -1} != *$failing* ]] || exit 8"
   entry test
   is 'exit code' "$code" 8
-  lacks out 'passed'
+  lacks out 'leave out'
 done
 
 fresh 'the memory limits the number of compilers'
