@@ -211,8 +211,11 @@ class Directories(Served):
 
     def test_empty_values(self):
         for flag in ("http-token-file", "https-certificate", "https-key", "tls-certificate", "tls-key", "tls-authority",
-                     "secret-key", "public-keys", "journal", "cluster", "http-members"):
+                     "http-members"):
             self.check_refused(64, f"--{flag}", "--http", self.http[0], f"--{flag}", "", stdin=subprocess.DEVNULL)
+
+    def test_empty_values_that_mean_the_default(self):
+        self.assertIsNone(self.start("--journal", "", "--cluster", "", "--secret-key", "", "--public-keys", "").poll())
 
     def test_a_directory_is_lost_during_an_upgrade(self):
         self.create(1, 2)

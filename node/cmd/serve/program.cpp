@@ -271,18 +271,17 @@ int read_command_line(int argc, char** argv) {
   word.flag("--listen HOST:PORT",
             read_by([&](const std::string& text) { settings.listen = read_address(text); }),
             "address to listen on (default: this node's entry in --members)");
-  word.flag("--cluster NAME", not_empty(settings.cluster),
+  word.flag("--cluster NAME", settings.cluster,
             "refuse nodes and data of other clusters (default: the protocol's name)");
   word.flag("--set PATH=VALUE", flags.overrides, "override a scenario value; may be repeated");
-  word.flag("--journal DIR", not_empty(settings.journal),
+  word.flag("--journal DIR", settings.journal,
             "record the node's inputs for lockstep replay; a journal is as secret as the data");
   word.flag("--journal-bytes N",
             within(flags.node.journal_bytes, net::JournalOptions::least_bytes, INT64_MAX),
             "maximum size of the journal");
-  word.flag("--secret-key FILE", not_empty(flags.secret_key),
+  word.flag("--secret-key FILE", flags.secret_key,
             "this node's Ed25519 key, for a Byzantine protocol; a journal includes it");
-  word.flag("--public-keys DIR", not_empty(flags.public_keys),
-            "directory with the public keys of all nodes");
+  word.flag("--public-keys DIR", flags.public_keys, "directory with the public keys of all nodes");
   word.flag("--tls-certificate FILE", not_empty(flags.tls.certificate),
             "certificate with the name node-<id>");
   word.flag("--tls-key FILE", not_empty(flags.tls.key), "private key of that certificate");
