@@ -5,8 +5,8 @@ As a program, it runs those tests of a ctest command that have not passed yet, a
 
   release_passes.py PREFIX REPORTS CTEST ARGUMENT…
 
-The test NAME is recorded as PREFIX/NAME, for the commit in _LOCKSTEP_RELEASE. Nothing is recorded while a file REPORTS.*
-exists, because a sanitizer can report on a process whose test passes. The exit code is ctest's.
+The test NAME is recorded as PREFIX/NAME, for the commit in _LOCKSTEP_RELEASE. Nothing is recorded while a file
+REPORTS.* exists, because a sanitizer can report on a process whose test passes. The exit code is ctest's.
 """
 
 import glob

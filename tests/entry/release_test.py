@@ -14,7 +14,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 # Each check logs its name, and then does what the file of that name in build/ says.
 CHECK = 'cd "$(dirname "$0")"; echo "$1" >>build/calls; if [ -e "build/$1" ]; then . "build/$1"; fi'
 LOCKSTEP = f"""case $1:$2 in
-  test:full) exec {sys.executable} -B tools/release_passes.py full build/report ctest --test-dir build --output-on-failure ;;
+  test:full) exec {sys.executable} -B tools/release_passes.py full build/report \
+    ctest --test-dir build --output-on-failure ;;
   test:*) exec ./check "$2" ;;
   mutants:*) exec ./check "$2$7" ;;
   wheel:*) exec ./check wheel ;;
@@ -27,13 +28,15 @@ class Release(unittest.TestCase):
         for name in ("release_check", "release_passes", "test_records"):
             self.write(f"tools/{name}.py", (ROOT / f"tools/{name}.py").read_text())
         for name, text in (("check", CHECK), ("lockstep", LOCKSTEP), ("micromamba", ""),
-                           ("tests/release/check.py", "./check systems"), ("tests/release/pip_from_git.py", "./check pip")):
+                           ("tests/release/check.py", "./check systems"),
+                           ("tests/release/pip_from_git.py", "./check pip")):
             self.write(name, f"#!/bin/sh\n{text}\n").chmod(0o755)
         for name in ("bug1", "bug2"):
             self.write(f"property_tests/mutants/{name}.patch", "")
         self.write(".gitignore", "/build/\n")
         self.write("build/CTestTestfile.cmake", "".join(
-            f'add_test({name} "{self.root}/check" {name})\nset_tests_properties({name} PROPERTIES SKIP_RETURN_CODE 77)\n'
+            f'add_test({name} "{self.root}/check" {name})\n'
+            f'set_tests_properties({name} PROPERTIES SKIP_RETURN_CODE 77)\n'
             for name in ("a", "a.b", "c")))
         self.git("init")
         self.commit()
@@ -45,8 +48,8 @@ class Release(unittest.TestCase):
         return path
 
     def git(self, *words):
-        return subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@example.org", *words], cwd=self.root,
-                              check=True, capture_output=True, text=True).stdout
+        return subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@example.org", *words],
+                              cwd=self.root, check=True, capture_output=True, text=True).stdout
 
     def commit(self):
         self.git("add", ".")
@@ -68,7 +71,8 @@ class Release(unittest.TestCase):
     def test_every_check_runs_once(self):
         code, wheel = (0, "wheel systems") if os.geteuid() == 0 else (1, "")
         self.expect("", code, f"a a.b c sanitizers determinism bug1 bug2 {wheel} pip")
-        self.assertIn(f"full/a.b {self.git('rev-parse', 'HEAD')}", (self.root / "tests/records/release.txt").read_text())
+        self.assertIn(f"full/a.b {self.git('rev-parse', 'HEAD')}",
+                      (self.root / "tests/records/release.txt").read_text())
         self.assertIn(f"{6 - code} of 6 stages have passed", self.expect("", code, ""))
 
     def test_a_pass_lasts_until_another_file_than_a_record_changes(self):

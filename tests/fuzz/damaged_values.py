@@ -22,7 +22,8 @@ from support import ROOT, Checks, program_from_arguments  # noqa: E402
 ROUNDS = int(os.environ.get("LOCKSTEP_FUZZ_FILES", "5"))
 NUMBER = r"\d+(?:\.\d+)?"
 VALUE = re.compile(rf'"(?:[^"\\\n]|\\.)*"(\s*:)?|\[[^][{{}}]*\]|-?{NUMBER}|true|false|null')
-NUMBERS = ["0", "-1", "1", "0.5", "9223372036854775807", "-9223372036854775808", "18446744073709551615", "1e308", "1e-320"]
+NUMBERS = ["0", "-1", "1", "0.5", "9223372036854775807", "-9223372036854775808", "18446744073709551615", "1e308",
+           "1e-320"]
 # These can be valid sizes and durations, so they suit only commands that run no scenario.
 LARGE_NUMBERS = ["65536", "2147483648", "4294967296"]
 OTHERS = ["null", "true", "[]", "{}", "[[]]", '""', '"{"', '"\\u0000"', '"n0"', '"c99"']

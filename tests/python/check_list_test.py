@@ -239,7 +239,8 @@ class BuiltInRules(Project):
     def test_logs_must_have_been_compared(self):
         keys = {"workload": {"clients": 1, "think": "200 ms"}, "duration": "20 s"}
         self.assertFalse(self.listed("lamport", faults=[{"at": "9 s", "crash": "n1"}], **keys)["message lost"])
-        self.assertTrue(self.listed("lamport", workload={"clients": 1, "operations": 5}, duration="5 s")["message lost"])
+        self.assertTrue(self.listed("lamport", workload={"clients": 1, "operations": 5},
+                                    duration="5 s")["message lost"])
         self.assertTrue(self.listed("lamport", expect={"recovers_within": "2 s"}, **keys)["message lost"])
 
     def test_the_reach_of_a_query_needs_an_undisturbed_network(self):

@@ -53,7 +53,8 @@ class Plugin(Project):
         self.scenario()
         self.write("other.json", '{"protocol": "tcp"}')
         self.assertIn("no tests ran", self.pytest(code=5))
-        self.assertRegex(self.pytest("other.json", code=4), r"ERROR: (not found:|found no collectors for) \S*other.json")
+        self.assertRegex(self.pytest("other.json", code=4),
+                         r"ERROR: (not found:|found no collectors for) \S*other.json")
         self.assertIn("no file", self.pytest("-o", "lockstep_scenarios=absent/*.json", code=4))
         self.write("test_slow.py", 'def test_campaign(lockstep_fuzz):\n'
                                    '    lockstep_fuzz("p.py", network__latency="20 ms")\n')
