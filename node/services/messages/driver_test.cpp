@@ -97,7 +97,10 @@ TEST_CASE(
 
 TEST_CASE("what was durable is shown from the start, and counts as nothing that happened since") {
   Desk desk;
-  desk.write({bound, entry(5, 2, 1), entry(7, 2, 2)});
+  // The first record of a release, whose entries were shown as soon as they were durable.
+  const lamport::ClockBound first{
+      lamport::bound_of_earlier_start({}, desk.config.messages.machine.block)};
+  desk.write({first, entry(5, 2, 1), entry(7, 2, 2)});
   net::SharedLog store(net::real_files(), desk.options(), desk.log);
   MessagesDriver host = desk.host(store);
   int watched = 0;
