@@ -62,7 +62,7 @@ LOCKSTEPCTL = [
     ("election vitals", "2 cpu=0.9 load=1", {}),
     ("messages post", "text", {}),
     ("messages read", "", {"--after": One("1.2")}),
-    ("messages watch", "", {"--for": TIME}),
+    ("messages watch", "", {"--for": TIME, "--after": One("1.2")}),
     ("messages status", "", {}),
     ("messages bench", "", {
         "--clients": One("5", "0", "4097"), "--for": TIME, "--text-bytes": One("5", "-1", "65537")}),
