@@ -143,6 +143,7 @@ lockstep_test(headers.changed default CORES 2 TIMEOUT 900 RUN headers/compile_al
 lockstep_test(headers.all full CORES 2 TIMEOUT 2400 RUN headers/compile_alone.sh ${CMAKE_CXX_COMPILER} core sim)
 lockstep_test(mutants.apply default RUN mutants/apply.py)
 lockstep_test(entry default RUN entry/entry_test.sh)
+lockstep_test(entry.test_command default RUN entry/test_command_test.sh)
 lockstep_test(entry.records default RUN entry/records_test.py)
 lockstep_test(entry.release default RUN entry/release_test.py)
 lockstep_test(entry.memory default RUN entry/memory_test.py)

@@ -4,64 +4,8 @@
 # shellcheck disable=SC2016  # the stubs expand what stands in single quotes
 set -uo pipefail
 
-source_root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/../.." && pwd -P)
-folder=$(mktemp -d)
-trap 'rm -rf -- "$folder"' EXIT
-repo="$folder/check out/repo" stubs=$folder/stubs actions=$folder/actions calls=$folder/calls
-failures=0 name=''
-
-problem() {
-  printf 'FAILED: %s: %s\n' "$name" "$1"
-  printf 'exit code %s, stdout:\n%s\nstderr:\n%s\ncalls:\n%s\n' \
-    "$code" "$(<"$folder/out")" "$(<"$folder/err")" "$(<"$calls")"
-  failures=$((failures + 1))
-}
-has() { grep -qF -e "$2" "$folder/$1" || problem "$1 lacks: $2"; }
-lacks() { ! grep -qF -e "$2" "$folder/$1" || problem "$1 has: $2"; }
-is() { [[ $2 == "$3" ]] || problem "$1 is '$2', not '$3'"; }
-action() { printf '%s\n' "$2" >"$actions/$1"; }
-
-# A checkout of nothing but the entry, where every package is installed and every tool succeeds.
-fresh() {
-  name=$1
-  rm -rf -- "$repo" "$actions" "$stubs"
-  mkdir -p "$repo/tools" "$actions" "$stubs"
-  cp "$source_root/lockstep" "$repo/"
-  cp "$source_root"/tools/{subcommands.sh,subcommands.txt,setup.sh,memory_limit.sh,test.sh,test_records.py,determinism.sh,browser.sh,sanitizers.sh,packages.txt} "$repo/tools/"
-  cat >"$stubs/stub" <<'STUB'
-#!/usr/bin/env bash
-tool=${0##*/}
-printf '%s %s\n' "$tool" "$*" >>"$CALLS"
-if [[ -e $ACTIONS/$tool ]]; then source "$ACTIONS/$tool"; fi
-STUB
-  chmod +x "$stubs/stub"
-  local tool
-  for tool in cmake ninja ctest dpkg dpkg-query apt-get apt-cache sudo g++; do
-    ln -s stub "$stubs/$tool"
-  done
-  action dpkg-query 'for package in "${@:4}"; do echo "$package installed"; done'
-  # The program prints each argument in brackets and exits with 7 when told to `fail`.
-  action ninja '[[ $5 != -n ]] || exit 0
-  for target in "${@:5}"; do
-    printf "%s\n" "#!/bin/bash" "printf \"<%s>\" \"\$@\"" "[[ \$1 != fail ]] || exit 7" >"$2/$target"
-    chmod +x "$2/$target"
-  done
-  printf "%s\n" core.raft:quick:core_raft_tests::1 core.kv:quick:core_kv_tests: tidy.self_test:quick:: \
-    "node:default:lockstepd lockstepctl::2" lint.changed:default::lint plots:full:lockstep:plot \
-    dashboard.nodes:full:lockstepd:browser >"$2/tests.txt"
-  echo "[1/1] Linking lockstep"'
-}
-
-# The targets that ninja was asked for, apart from its own file.
-built() { sed -n 's/^ninja -C .* -j [0-9]* //p' "$calls" | grep -vx build.ninja | xargs; }
-
-# entry WORD…: leaves its streams in out and err, its exit code in `code`, the stubs' calls in calls.
-entry() {
-  : >"$calls"
-  CALLS=$calls ACTIONS=$actions LOCKSTEP_SYSTEM_PATH=$stubs PATH=$stubs:$PATH \
-    "${program:-$repo/lockstep}" "$@" >"$folder/out" 2>"$folder/err" </dev/null
-  code=$?
-}
+# shellcheck source=tests/entry/stubs.sh
+source "$(dirname -- "${BASH_SOURCE[0]}")/stubs.sh"
 
 fresh 'help needs no set-up'
 for word in help --help -h; do
@@ -173,28 +117,6 @@ ln -sf "$repo/lockstep" "$folder/link"
 program=$folder/link entry list
 is 'stdout' "$(<"$folder/out")" '<list>'
 
-fresh 'the short tests run in two stages, and name what they leave out'
-entry test
-is 'exit code' "$code" 0
-is 'the order' "$(grep -oE '(core_raft_tests|lockstepctl|-R .*)$' "$calls" | uniq | xargs)" \
-  'core_raft_tests -R ^(core[.]raft)$ lockstepctl -R ^(node)$'
-has out './lockstep test rest      3 tests'
-has out './lockstep test full      2 more tests'
-entry test rest
-has calls '-R ^(core[.]kv|tidy[.]self_test|lint[.]changed)$'
-entry test -E core.kv -j 1
-has calls '-R ^(core[.]raft)$ -E core.kv -j 1'
-entry test core -R 'kv|node'
-has calls '-R ^(core[.]kv)$'
-entry test -R
-is 'exit code' "$code" 64
-for failing in raft node; do
-  action ctest "[[ \${*: -1} != *$failing* ]] || exit 8"
-  entry test
-  is 'exit code' "$code" 8
-  lacks out 'leave out'
-done
-
 fresh 'the memory limits the number of compilers'
 ln -s stub "$stubs/nproc"
 action nproc 'echo 8'
@@ -207,56 +129,6 @@ for case in 4000:1600:2 4000:3600:1 900:1600:1 64000:3600:8; do
   entry run
   has calls "-j $jobs lockstep-run"
 done
-
-fresh 'a tier ends with ctest'
-action ctest 'echo "Total Test time (real) = 1 sec"; exit 8'
-entry test default
-is 'exit code' "$code" 8
-is 'last line' "$(tail -n 1 "$folder/out")" 'Total Test time (real) = 1 sec'
-has calls 'ctest --test-dir build --output-on-failure'
-has calls '-R ^(core[.]raft|core[.]kv|tidy[.]self_test|node|lint[.]changed)$'
-has calls 'clang-tidy'
-lacks calls 'matplotlib'
-entry test core tidy.self_test -V
-has calls '-R ^(core[.]raft|core[.]kv|tidy[.]self_test)$ -V'
-entry test plots
-has calls '-R ^(plots)$'
-has calls 'matplotlib'
-entry test nothing
-is 'exit code' "$code" 8
-has err "no test matches 'nothing'"
-action ctest 'echo "<testsuite><testcase name=\"node\"><skipped/><system-out>skipped: no room</system-out></testcase>
-  </testsuite>" >"$5"; printf "%s\n" "1/1 Test" "100% tests passed" "Total Test time"'
-entry test rest
-is 'stdout' "$(<"$folder/out")" $'1/1 Test\nskipped node: no room\n100% tests passed\nTotal Test time'
-entry test 'a b'
-is 'exit code' "$code" 64
-has err "no suite is named 'a b'"
-
-fresh 'a clean lint is recorded, but only of committed files'
-mkdir "$repo/tests"
-for tool in chromium node npm; do ln -s stub "$stubs/$tool"; done
-echo /build/ >"$repo/.gitignore"
-git -C "$repo" init -q && git -C "$repo" add . && git -C "$repo" -c user.name=a -c user.email=a@example.org commit -qm first
-passes='echo "<testsuite><testcase name=\"lint.all\" time=\"2\"/><testcase name=\"headers.all\" time=\"1\"></testcase>
-  </testsuite>" >"$5"'
-action ctest "$passes; sed -i 's,></testcase>,><failure/></testcase>,' \"\$5\"; exit 8"
-entry test lint
-has err 'lint.txt is not updated'
-action ctest "$passes; touch left_behind"
-entry test lint
-has err 'lint.txt is not updated'
-rm "$repo/left_behind"
-action ctest "$passes"
-entry test rest
-is 'files in tests' "$(ls "$repo/tests")" ''
-for tier in lint full; do
-  rm -rf "$repo/tests/records"
-  entry test "$tier"
-  is 'exit code' "$code" 0
-  is 'record' "$(grep -v '^#' "$repo/tests/records/lint.txt")" "commit $(git -C "$repo" rev-parse HEAD)"
-done
-is 'durations' "$(grep -v '^#' "$repo/tests/records/durations.txt" | xargs)" 'headers.all 1.0 lint.all 2.0'
 
 fresh 'mutants installs what a build needs and leaves the build to its own script'
 ln -s stub "$stubs/python3"
@@ -386,48 +258,6 @@ CMAKE
   entry list
   has calls 'cmake --fresh'
 done
-
-fresh 'test browser brings what the tests need, and lets none be skipped'
-for tool in chromium node npm; do ln -s stub "$stubs/$tool"; done
-action ctest 'echo "no skip: $NO_SKIP"'
-entry test browser
-is 'exit code' "$code" 0
-lacks calls 'apt-get'
-has calls "npm install --prefix $repo/build/browser"
-has calls 'playwright-core@'
-has calls '-R ^(dashboard[.]nodes)$'
-has out 'no skip: 1'
-version=$(sed -n 's/.*playwright-core@//p' "$calls")
-mkdir -p "$repo/build/browser/node_modules/playwright-core"
-printf '  "version": "%s",\n' "$version" >"$repo/build/browser/node_modules/playwright-core/package.json"
-entry test browser
-lacks calls 'npm install'
-action ctest 'exit 8'
-entry test browser
-is 'exit code' "$code" 8
-action npm 'echo "npm error: no such version"; exit 1'
-rm -r "$repo/build/browser"
-entry test browser
-is 'exit code' "$code" 70
-has err 'npm error: no such version'
-
-fresh 'test sanitizers builds twice, runs everything, and fails for a report'
-entry test sanitizers
-is 'exit code' "$code" 0
-has calls "-B $repo/build-asan"
-has calls '-fsanitize=address,undefined'
-has calls "-B $repo/build-tsan"
-has calls '-fsanitize=thread'
-is 'runs of ctest' "$(grep -c '^ctest' "$calls")" 5
-has out 'sanitizers: nothing found; 1000000 damaged frames'
-action ctest 'echo "data race" >"$(sed "s/.*log_path=//" <<<"$TSAN_OPTIONS").77"'
-entry test sanitizers
-is 'exit code' "$code" 1
-has out 'data race'
-action ctest 'exit 8'
-entry test sanitizers
-is 'exit code' "$code" 1
-has out 'FINDINGS'
 
 fresh 'only what is missing is installed'
 action dpkg-query 'for package in "${@:4}"; do
