@@ -181,6 +181,11 @@ sim::Outcome ProcessWorld::judge() {
   if (outcome.steps > 0 || scenario_.down.size() == scenario_.nodes)
     sim::judge_evidence(scenario_, outcome);
   list_checks(outcome);
+  for (const auto& [rule, gap] : seen.unjudged.entries()) {
+    const auto is_of_rule = [&name = rule](const auto& one) { return one.rule == name; };
+    if (outcome.checks.is_judged(rule) && std::ranges::none_of(violations, is_of_rule))
+      outcome.checks.skipped(rule, gap.reason, gap.remedy);
+  }
   write_trace(std::move(seen.steps), violations);
   return outcome;
 }

@@ -87,6 +87,7 @@ struct Conclusion {
   std::vector<sim::Violation> violations;
   std::vector<sim::TracedStep> steps;  // in order of time
   sim::Figures figures;
+  sim::CheckList unjudged;  // the rules that lacked their evidence in this run
 };
 
 class Protocol {

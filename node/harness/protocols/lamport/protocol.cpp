@@ -164,6 +164,7 @@ void LamportProtocol::judge_logs(const sim::EndpointSet& group, Instant ended) {
         {"internal check", fmt::format("n{} did not return its log", n + 1), NodeId(n + 1), ended});
   }
   const auto judge = [&](const char* rule, std::uint64_t messages, const char* what) {
+    seen_.unjudged.remove(rule);
     if (messages == 0) return;
     seen_.violations.push_back(
         {rule, fmt::format("{} acknowledged messages {}", messages, what), nobody, ended});
@@ -185,6 +186,10 @@ void LamportProtocol::judge_logs(const sim::EndpointSet& group, Instant ended) {
 }
 
 Conclusion LamportProtocol::conclude(const std::vector<sim::TracedFault>&, Instant ended) {
+  for (const std::string& rule : rules()) {
+    seen_.unjudged.skipped(rule, "the logs were not compared after the last fault",
+                           "let the nodes recover before the run ends");
+  }
   for (const sim::EndpointSet& group : groups_) judge_logs(group, ended);
   const std::pair<bool, const char*> witnesses[] = {
       {changes_ > 0, "coordinator_changed"},

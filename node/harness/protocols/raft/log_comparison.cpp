@@ -13,6 +13,7 @@ void LogComparison::read(NodeProcess& node, std::uint32_t place, std::function<v
 
 void LogComparison::read_from(NodeProcess& node, std::uint32_t place, std::uint64_t index,
                               std::function<void()> done) {
+  unread_.insert(place);
   node.get(fmt::format("/v1/log?from={}&limit=1000", index), seconds(2),
            [this, &node, place, done = std::move(done)](const nlohmann::json& page) {
              const std::uint64_t next = compare(page, place);
@@ -21,8 +22,19 @@ void LogComparison::read_from(NodeProcess& node, std::uint32_t place, std::uint6
            });
 }
 
+std::string LogComparison::gap() const {
+  if (!unread_.empty())
+    return fmt::format("n{} did not return its whole log", *unread_.begin() + 1);
+  return has_page_ ? "" : "no node returned its log";
+}
+
 std::uint64_t LogComparison::compare(const nlohmann::json& page, std::uint32_t place) {
-  if (!page.is_object() || !page.contains("entries") || !page["entries"].is_array()) return 0;
+  if (!page.is_object() || !page.contains("entries") || !page["entries"].is_array()) {
+    unread_.insert(place);
+    return 0;
+  }
+  unread_.erase(place);
+  has_page_ = true;
   std::uint64_t next = 0;
   for (const auto& entry : page["entries"]) {
     if (!entry.value("committed", false)) return 0;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,12 +19,14 @@ class LogComparison {
   void read(NodeProcess& node, std::uint32_t place, std::function<void()> done);
   // One sentence for the first entry of each node that is another one elsewhere.
   [[nodiscard]] const std::vector<std::string>& differences() const { return differences_; }
+  // Why the lack of differences proves nothing, or an empty string.
+  [[nodiscard]] std::string gap() const;
+  // Returns the index after the last committed entry of the page, or 0 if no page follows.
+  std::uint64_t compare(const nlohmann::json& page, std::uint32_t place);
 
  private:
   void read_from(NodeProcess& node, std::uint32_t place, std::uint64_t index,
                  std::function<void()> done);
-  // The index after the last committed entry of the page; 0 when that was all.
-  std::uint64_t compare(const nlohmann::json& page, std::uint32_t place);
 
   struct Entry {
     std::uint32_t place = 0;  // of the node that told it first
@@ -31,6 +34,8 @@ class LogComparison {
   };
   std::map<std::uint64_t, Entry> committed_;  // by index
   std::vector<std::string> differences_;
+  std::set<std::uint32_t> unread_;  // the nodes that owe a page
+  bool has_page_ = false;
 };
 
 }  // namespace lockstep::processes

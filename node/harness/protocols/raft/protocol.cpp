@@ -136,6 +136,10 @@ Conclusion RaftProtocol::conclude(const std::vector<sim::TracedFault>& faults, I
   conclusion.violations = std::move(seen.violations);
   for (const auto& text : logs_.differences())
     conclusion.violations.push_back({"state machine safety", text, nobody, ended});
+  if (const std::string gap = logs_.gap(); !gap.empty()) {
+    conclusion.unjudged.skipped("state machine safety", gap,
+                                "let the nodes recover before the run ends");
+  }
   add_raft_figures(seen, committed_, conclusion.figures);
   conclusion.steps = std::move(seen.steps);
   return conclusion;
