@@ -1,16 +1,11 @@
 #include "node/config/json_bytes.hpp"
 
-#include <algorithm>
-#include <cstdint>
-
+#include "core/text/base_encoding.hpp"
 #include "core/text/json_escaper.hpp"
 #include "node/config/value.hpp"
 
 namespace lockstep::node {
 namespace {
-
-constexpr std::string_view letters =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
 constexpr text::JsonEscaper answer_escaper("\b\f\n\r\t");  // the same spelling as dumped()
 
@@ -20,37 +15,16 @@ std::size_t escaped_size(std::string_view text) { return answer_escaper.escaped_
 
 void append_escaped(std::string_view text, std::string& out) { answer_escaper.append(text, out); }
 
-std::string base64(std::string_view bytes) {
-  std::string text;
-  text.reserve((bytes.size() + 2) / 3 * 4);
-  for (std::size_t at = 0; at < bytes.size(); at += 3) {
-    const std::size_t count = std::min<std::size_t>(3, bytes.size() - at);
-    std::uint32_t group = 0;
-    for (std::size_t i = 0; i < 3; ++i)
-      group = group << 8 | (i < count ? static_cast<std::uint8_t>(bytes[at + i]) : 0U);
-    for (std::size_t i = 0; i < 4; ++i)
-      text += i <= count ? letters[group >> (18 - 6 * i) & 63] : '=';
-  }
-  return text;
-}
+std::string base64(std::string_view bytes) { return text::padded_base64(bytes); }
 
 std::optional<std::string> from_base64(std::string_view text) {
   if (text.size() % 4 != 0) return std::nullopt;
   const std::size_t padding = text.ends_with("==") ? 2 : text.ends_with("=") ? 1 : 0;
   text.remove_suffix(padding);
-  std::string bytes;
-  bytes.reserve(text.size() / 4 * 3 + 2);
-  std::uint32_t group = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const std::size_t value = letters.find(text[i]);
-    if (value == std::string_view::npos) return std::nullopt;
-    group = group << 6 | static_cast<std::uint32_t>(value);
-    // Of four letters the second ends the first byte.
-    if (i % 4 != 0) bytes += static_cast<char>(group >> (6 - 2 * (i % 4)));
-  }
-  const std::uint32_t rest = padding == 2 ? group & 15 : padding == 1 ? group & 3 : 0;
-  if (rest != 0) return std::nullopt;  // bits that no byte has: another text of the same bytes
-  return bytes;
+  // The bits after the last byte must be 0, so that the bytes have only one spelling.
+  if (padding > 0 && text::base64_alphabet.find(text.back()) % (padding == 2 ? 16 : 4) != 0)
+    return std::nullopt;
+  return text::digits_to_bytes(text, text::base64_alphabet, 6);
 }
 
 void put_bytes(Json& object, const std::string& name, const std::string& bytes) {
