@@ -42,10 +42,12 @@ def log_lines(answer, folder, name):
     return logs[0].read_text().splitlines() if logs else [str(answer)]
 
 
-def server_lines(program, binary, folder):
+def server_lines(program, binary, folder, **config):
+    folder.mkdir(exist_ok=True)
+    config |= {"command": [str(binary)], "on_exit": "stay_down"}
     scenario = folder / "scenario.json"
     scenario.write_text(json.dumps({"format": 1, "title": binary.name, "protocol": "programs", "nodes": 1,
-                                    "duration": "300 s", "config": {"command": [str(binary)], "on_exit": "stay_down"}}))
+                                    "duration": "300 s", "config": config}))
     lines = log_lines(program.run("run", scenario, "--out", folder), folder, "n1")
     return [line.partition(" ")[2] for line in lines]  # without the time
 
@@ -67,6 +69,8 @@ def main():
             expected = real_lines(binary, real)
             checks.that(len(expected) > 5, f"{name} prints its results", expected)
             found = {"a server": server_lines(program, binary, server)}
+            if name == "go_streams":
+                found["a server without the patch"] = server_lines(program, binary, server / "plain", patch_go=False)
             if name in WITHOUT_DEVICES:
                 found["a Maelstrom node"] = maelstrom_lines(program, binary, node)
             for role, lines in found.items():

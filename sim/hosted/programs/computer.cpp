@@ -141,6 +141,7 @@ void Computer::start(const std::vector<Arguments>& commands, bool is_preparation
   is_preparation_ = is_preparation;
   supervisor::Command command{commands.front(), disk_->real_folder(), settings_.cpu_limit,
                               settings_.preemption};
+  command.patches_go = settings_.patches_go;
   command.environment = launch_.environment;
   command.companions.assign(commands.begin() + 1, commands.end());
   const std::uint64_t seed = site_.run.seed_for(Purpose::machine, id_.value(), ++starts_);

@@ -137,6 +137,7 @@ NodeSettings read_node_settings(Reader& config, std::uint32_t number, std::uint3
   node.preemption = config.ratio("preempt", {});
   node.root = config.boolean("root", false);
   node.strict_names = config.boolean("strict_names", false);
+  node.patches_go = config.boolean("patch_go", true);
 
   if (const auto client = config.take("client"); client && !settings.client) {
     Reader reader = client->object();
@@ -257,8 +258,9 @@ Hosts hosts_of(const Scenario& scenario, const Settings& settings) {
 }
 
 std::vector<std::string> node_keys() {
-  return {"command", "commands",      "prepare",   "files",   "env",  "ports",        "packages",
-          "ready",   "start_timeout", "cpu_limit", "preempt", "root", "strict_names", "on_exit"};
+  return {"command", "commands", "prepare",      "files",         "env",
+          "ports",   "packages", "ready",        "start_timeout", "cpu_limit",
+          "preempt", "root",     "strict_names", "on_exit",       "patch_go"};
 }
 
 Program read_program(Reader& reader, std::uint32_t /*nodes*/) {

@@ -62,6 +62,7 @@ struct NodeSettings {
   Duration start_timeout = seconds(30), cpu_limit = seconds(20);
   Ratio preemption;
   bool root = false, strict_names = false;
+  bool patches_go = true;
 };
 
 struct Settings {

@@ -136,7 +136,7 @@ void Supervisor::offer_stream(Thread& thread) {
   }
   ThreadGroup& group = *thread.group;
   if ((number != SYS_read && number != SYS_write) || !group.is_go || network_ == nullptr ||
-      !preemption_.never() || (!offered_.empty() && offered_to_ != thread.group))
+      !patches_go_ || !preemption_.never() || (!offered_.empty() && offered_to_ != thread.group))
     return;
   const auto known = group.files.find(descriptor);
   if (known == group.files.end() || !S_ISSOCK(known->second->status.st_mode)) return;

@@ -32,6 +32,7 @@ struct Command {
   // In virtual time: further commands, with the same directory, environment and standard streams.
   // The program has exited when any command fails, or when no process is left.
   std::vector<std::vector<std::string>> companions = {};
+  bool patches_go = true;  // see go_streams.cpp
 };
 
 // What the program would otherwise get from the host.

@@ -106,6 +106,7 @@ Supervisor::Supervisor(const Command& command, const VirtualHost& host)
       schedule_(mix_seed(host.seed, 2)),
       preemption_random_(mix_seed(host.seed, 3)),
       preemption_(command.preemption),
+      patches_go_(command.patches_go),
       epoch_(host.epoch),
       cpu_limit_(command.cpu_limit),
       first_virtual_id_(static_cast<pid_t>(entropy_.between(least_virtual_id, greatest_first_id))),
