@@ -129,9 +129,10 @@ run_tests() {
   rm -f -- "$results"
   selection=(-R "^($(IFS='|' && printf '%s' "${names[*]}"))\$")
   [[ ! -v _LOCKSTEP_RELEASE ]] || resume=(python3 -B "$root/tools/release_passes.py" full '')
-  # Two slots for each core (tools/cmake/tests.cmake), and three more, because no test keeps its cores busy all the time.
+  # Two slots for each core (tools/cmake/tests.cmake), and seven more. No test keeps its cores busy all the time, so
+  # two of the tests that take four slots must fit side by side.
   "${build_env[@]}" "${resume[@]}" ctest --test-dir build --output-on-failure --output-junit "$results" \
-    --test-output-size-passed 65536 -j "$((2 * $(nproc) + 3))" "${selection[@]}" "${options[@]}" | with_reasons
+    --test-output-size-passed 65536 -j "$((2 * $(nproc) + 7))" "${selection[@]}" "${options[@]}" | with_reasons
   return "${PIPESTATUS[0]}"
 }
 
