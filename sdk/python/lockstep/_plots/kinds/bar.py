@@ -8,7 +8,7 @@ from . import Drawn, common, lines
 from .along import name_axes
 
 GROUP_WIDTH = 0.8
-HATCHES = ("", "//////", "......", "\\\\\\\\\\\\", "xxxxxx")  # for print without colour
+HATCHES = ("", "//////", "------", "\\\\\\\\\\\\", "xxxxxx")  # for print without colour
 
 data = lines.data
 
