@@ -1,5 +1,4 @@
 // Scenarios that break a rule, and what is left of them.
-#include <chrono>
 #include <map>
 
 #include "property_tests/models/scenarios.hpp"
@@ -14,7 +13,7 @@ using sim::RunEnd;
 
 namespace {
 
-constexpr std::chrono::seconds longest_finish{20};
+constexpr int most_finishing_runs = 20000;
 
 sim::Outcome run_text(const std::string& text) {
   sim::RunOptions options;
@@ -60,16 +59,17 @@ class Shrinking {
 
   // What rapidcheck has no step for: the same with other seeds.
   Json finish(const std::string& text) {
-    const auto begun = std::chrono::steady_clock::now();
+    int runs = 0;
     const sim::Trial trial{
-        [this](const std::vector<Json>& candidates) -> std::optional<std::size_t> {
+        [this, &runs](const std::vector<Json>& candidates) -> std::optional<std::size_t> {
           for (std::size_t i = 0; i < candidates.size(); ++i) {
+            ++runs;
             if (same_end(candidates[i].dump())) return i;
           }
           return std::nullopt;
         },
         [this](const Json& scenario) { return std::optional(seen_in(scenario.dump())); },
-        [=] { return std::chrono::steady_clock::now() - begun > longest_finish; }};
+        [&runs] { return runs > most_finishing_runs; }};
     const Json small = sim::shrink(Json::parse(text), trial, sim::rests_on_recovery(first_->rule));
     end_ = same_end(small.dump()).value_or(end_);
     return small;

@@ -81,7 +81,9 @@ std::optional<std::string> checked(const rc::Gen<Case>& gen,
   const auto once = [&] {
     const Case drawn = *gen;
     // Smaller cases are looked for as long as a person waits; what is left then is small enough.
-    if (broke && std::chrono::steady_clock::now() - *broke > longest_shrinking) {
+    // Tests check the size of a known bad case, so that size must not depend on the machine.
+    if (broke && !effort.known_bad &&
+        std::chrono::steady_clock::now() - *broke > longest_shrinking) {
       if (drawn == smallest->first) RC_FAIL(smallest->second);
       return;
     }
