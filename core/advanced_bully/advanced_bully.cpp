@@ -13,6 +13,9 @@ AdvancedBully::AdvancedBully(quorum::Keyring keyring, FolderId folder, Config co
     : keyring_(std::move(keyring)),
       folder_(folder),
       config_(std::move(config)),
+      // Without a folder the members never change, and earlier versions cannot read intents.
+      announces_(folder != FolderId() && config_.mode == quorum::Mode::byzantine && config_.f > 0 &&
+                 config_.older_lease == Duration()),
       seed_(seed),
       lists_(config_, roster_),
       resource_(config_.resource) {}
@@ -88,6 +91,7 @@ void AdvancedBully::start(Turn& turn, const std::vector<Record>& records) {
   started_ = turn.now;
   restarted_ = !records.empty();
   std::vector<fencing::Action> actions;
+  std::vector<Intent> intents;
   std::vector<audit::Record> trail;
   for (const Record& record : records) {
     std::visit(Overloaded{[&](const Voted& r) {
@@ -109,7 +113,10 @@ void AdvancedBully::start(Turn& turn, const std::vector<Record>& records) {
                             go_by(r.roster);
                             moved_in_ = r.ruled;
                           },
-                          [&](const Retained& r) { actions.push_back(r.action); }},
+                          [&](const Retained& r) {
+                            const auto intent = unpack_intent(r.action);
+                            intent ? intents.push_back(*intent) : actions.push_back(r.action);
+                          }},
                record);
   }
   if (!roster_.voters.empty()) go_by(roster_);  // the configuration may be another
@@ -121,6 +128,12 @@ void AdvancedBully::start(Turn& turn, const std::vector<Record>& records) {
   std::stable_sort(actions.begin(), actions.end(),
                    [](const auto& a, const auto& b) { return a.token < b.token; });
   check(resource_.restore(actions), "tokens that were written grow");
+  for (const Intent& intent : intents) {
+    if (!covers(resource_, intent.key, intent.token)) intents_.add(intent);
+  }
+  // An answer to an action from before the restart must not count for a new one. That action's
+  // leader had voted in a higher epoch than the one it started with.
+  next_action_ = ActionId(newest().value() << 32);
   auto restored = audit::restore(trail);
   check(std::holds_alternative<audit::Trail>(restored), "the trail is the one that was written");
   trail_ = std::get<audit::Trail>(std::move(restored));
@@ -176,12 +189,14 @@ void AdvancedBully::persisted(Turn& turn, RecordSeq upto) {
   doubts_disk_ = !disk_.is_usable(turn.now, disk_timeout(config_));
   disk_.persisted(upto);
   resource_.persisted(upto);
+  intents_.drop_covered(resource_);
   std::size_t paid = 0;
   while (paid < owed_.size() && owed_[paid].record <= upto) ++paid;
   const std::vector<Owed> due(owed_.begin(), owed_.begin() + static_cast<std::ptrdiff_t>(paid));
   owed_.erase(owed_.begin(), owed_.begin() + static_cast<std::ptrdiff_t>(paid));
   for (const Owed& owed : due) pay(turn, owed.to, owed.message);
   continue_checkpoint(turn);
+  answer_early_requests(turn);
 }
 
 void AdvancedBully::pay(Turn& turn, NodeId to, const Message& message) {

@@ -25,6 +25,8 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <set>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <variant>
@@ -32,6 +34,7 @@
 
 #include "core/advanced_bully/alphabet.hpp"
 #include "core/advanced_bully/config.hpp"
+#include "core/advanced_bully/intents.hpp"
 #include "core/advanced_bully/lists.hpp"
 #include "core/advanced_bully/peers.hpp"
 #include "core/advanced_bully/roles.hpp"
@@ -59,6 +62,12 @@ class AdvancedBully {
   [[nodiscard]] const Roster& roster() const { return roster_; }
   // That these be the voters of the next roster (core/base/roster.hpp).
   [[nodiscard]] bool consents(Instant now, const Seats& next) const;
+  // The same for a caller that keeps the guarded values elsewhere.
+  [[nodiscard]] bool consents_without_values(Instant now, const Seats& next) const;
+  // It is a new voter, old voters may lie, and it cannot yet rule out that it misses a value.
+  [[nodiscard]] bool lacks_values() const;
+  // The lowest key for which an old voter reports a newer value that has too few witnesses.
+  [[nodiscard]] std::optional<std::string> disputed_key() const;
   [[nodiscard]] RecordSeq released() const { return released_; }
   [[nodiscard]] RoleName role() const { return static_cast<RoleName>(role_.index()); }
   // Whom this node takes for the leader; nobody while it does not know.
@@ -127,12 +136,18 @@ class AdvancedBully {
 
   struct Gathering {
     struct Source {
-      std::string next;  // key
-      std::uint64_t told = 0;
+      std::string next;                       // key
+      std::uint64_t told = 0;                 // in this pass over its keys
+      std::set<Hash> witnessed;               // the writes whose value or intent it has reported
+      std::vector<fencing::Action> disputed;  // of its latest piece; the next piece waits for them
+      bool at_end = false;                    // of this pass
+      bool is_covered = false;                // some pass has reached the end
       friend bool operator==(const Source&, const Source&) = default;
     };
-    FlatMap<NodeId, Source> sources;               // that have not told all
-    FlatMap<Hash, std::vector<NodeId>> witnesses;  // of each action, ascending
+    FlatMap<NodeId, Source> sources;
+    FlatMap<NodeId, ValuesWanted> early;  // requests that wait for `listed`
+    RecordSeq listed, copied;             // the records of the roster and of the latest copy
+    std::optional<Instant> retry_at;      // set once a quorum has answered, but with a dispute
     friend bool operator==(const Gathering&, const Gathering&) = default;
   };
   struct Checkpointing {
@@ -175,6 +190,7 @@ class AdvancedBully {
   // disk.cpp: full and stalled disks
   void take_vitals(const Vitals& vitals);
   void tend_disk(Turn& turn);
+  [[nodiscard]] bool is_cut_from_good_disks(Instant now) const;
 
   // absence.cpp: who is down
   void note_silent(Turn& turn);
@@ -195,6 +211,12 @@ class AdvancedBully {
   }
 
   // gathering.cpp: the guarded values of the old list
+  [[nodiscard]] bool is_vouched(const Intent& intent) const;
+  [[nodiscard]] bool has_gathered(bool counts_disputed) const;
+  [[nodiscard]] bool new_voters_have_values() const;
+  void review_disputes(Turn& turn);
+  void keep_gathering(Turn& turn);
+  void answer_early_requests(Turn& turn);
   void begin_gathering();
   void ask_for_values(Turn& turn, NodeId of);
   [[nodiscard]] bool waits_for_values(Turn& turn);
@@ -275,6 +297,9 @@ class AdvancedBully {
   // guarded.cpp: actions on the resources
   void guard(Turn& turn, RequestId id, const Guard& guard);
   void next_action(Turn& turn);
+  void announce_action(Turn& turn);
+  void write_action(Turn& turn);
+  RecordSeq keep_intent(Turn& turn, const Intent& intent);
   void end_action(Turn& turn, Reply reply);
   void accepted_by(Turn& turn, NodeId host, ActionId id);
   void refuse(Turn& turn, NodeId from, const Act& act, const fencing::Refused& refused);
@@ -286,6 +311,7 @@ class AdvancedBully {
   quorum::Keyring keyring_;
   FolderId folder_;
   Config config_;
+  bool announces_;  // each write begins with an intent
   std::uint64_t seed_;
   Roster roster_;  // durable where it names folders
   Lists lists_;
@@ -298,6 +324,7 @@ class AdvancedBully {
   std::optional<Epoch> moved_in_;  // Listed::ruled
   Proofs struck_;
   fencing::Resource resource_;
+  Intents intents_;
   audit::Trail trail_;
   History history_;  // but for the latest beats
   Weights weights_;  // the newest known

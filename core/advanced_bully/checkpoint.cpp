@@ -16,6 +16,7 @@ void AdvancedBully::begin_checkpoint(Turn& turn) {
   persist(turn, Weighed{ruled_.epoch, weights_});
   keep_history(turn);
   keep_hospital(turn);
+  for (const Intent& intent : intents_.all()) persist(turn, Retained{pack(intent)});
   checkpoint_ = Checkpointing{first, written_, {}};
 }
 

@@ -23,4 +23,19 @@ bool AdvancedBully::is_able(Instant now) const {
   return !doubts_disk_ && disk_.is_usable(now, disk_timeout(config_));
 }
 
+// Members with bad disks keep this leader's lease alive, but its writes need members that it does
+// not hear. Another leader may reach them.
+bool AdvancedBully::is_cut_from_good_disks(Instant now) const {
+  std::vector<NodeId> reached, possible;
+  for (const quorum::Member& member : lists_.table().members) {
+    const Report* report = std::get<Leading>(role_).reports.find(member.node);
+    const bool is_heard = report != nullptr && now < report->heard + config_.election_timeout;
+    if (is_heard && report->score == unable) continue;
+    possible.push_back(member.node);
+    if (is_heard || member.node == self()) reached.push_back(member.node);
+  }
+  return possible.size() < lists_.table().members.size() &&
+         !lists_.is_quorum(reached, ruling_->struck) && lists_.is_quorum(possible, ruling_->struck);
+}
+
 }  // namespace lockstep::advanced_bully

@@ -112,12 +112,14 @@ void AdvancedBully::on(Turn& turn, NodeId from, const Heartbeat& message) {
   watch(turn, *following, message);
   answer_beat(turn, {message.epoch, message.number, message.renewal, {}});
   call_absent(turn);
+  keep_gathering(turn);
 }
 
 void AdvancedBully::answer_beat(Turn& turn, HeartbeatAnswer answer) {
   const std::int64_t strained = strain();
   answer.score =
       strained > 0 ? unwilling + far_from_failure - strained : bully::total(breakdown(turn.now));
+  if (lacks_values()) answer.score = still_gathering;
   if (!is_able(turn.now)) answer.score = unable;
   std::get<Following>(role_).withheld = answer;
   if (!bound_until(turn.now)) return;  // it leaves with its grant

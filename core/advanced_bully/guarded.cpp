@@ -33,6 +33,28 @@ void AdvancedBully::next_action(Turn& turn) {
   action.id = next_action_ = next_action_.next();
   action.until = turn.now + config_.coordinator_timeout;
   ++leading.token.number;
+  const bool fits = action.guard.key.size() + action.guard.value.size() <= config_.resource.bytes;
+  action.is_intent = announces_ && fits;
+  action.is_intent ? announce_action(turn) : write_action(turn);
+}
+
+void AdvancedBully::announce_action(Turn& turn) {
+  const auto& leading = std::get<Leading>(role_);
+  const Pending& action = leading.pending.front();
+  const Intent intent = intent_of({leading.token, action.guard.key, action.guard.value});
+  send_to_others(turn, Act{action.id, pack(intent)});
+  keep_intent(turn, intent);
+  owe(turn, self(), ActAccepted{action.id});
+}
+
+RecordSeq AdvancedBully::keep_intent(Turn& turn, const Intent& intent) {
+  intents_.add(intent);
+  return persist(turn, Retained{pack(intent)});
+}
+
+void AdvancedBully::write_action(Turn& turn) {
+  const auto& leading = std::get<Leading>(role_);
+  const Pending& action = leading.pending.front();
   const Act act{action.id, {leading.token, action.guard.key, action.guard.value}};
   const auto verdict = resource_.accept(written_.next(), act.action);
   // A full resource refuses all that wait in one step, which must not send them all.
@@ -58,21 +80,35 @@ void AdvancedBully::accepted_by(Turn& turn, NodeId host, ActionId id) {
   const auto place = std::lower_bound(accepted.begin(), accepted.end(), host);
   if (place != accepted.end() && *place == host) return;
   accepted.insert(place, host);
-  if (lists_.is_quorum(accepted, ruling_->struck)) end_action(turn, Guarded{leading->token});
+  if (!lists_.is_quorum(accepted, ruling_->struck)) return;
+  Pending& action = leading->pending.front();
+  if (!std::exchange(action.is_intent, false)) return end_action(turn, Guarded{leading->token});
+  if (!leading->lease.holds(turn.now)) return step_down(turn);
+  accepted.clear();
+  action.id = next_action_ = next_action_.next();
+  action.until = turn.now + config_.coordinator_timeout;
+  write_action(turn);
 }
 
 // A byzantine sender may name any token: one of an epoch whose leader is not proven is not looked
 // at, and one of an epoch that is, only from its leader.
 void AdvancedBully::on(Turn& turn, NodeId from, const Act& message) {
-  const Epoch epoch = message.action.token.epoch;
+  const std::optional<Intent> intent = unpack_intent(message.action);
+  const fencing::Token token = intent ? intent->token : message.action.token;
+  const Epoch epoch = token.epoch;
   if (config_.mode != quorum::Mode::none) {
     if (epoch > ruled_.epoch) return send(turn, from, WhoLeads{epoch});
     if (epoch == ruled_.epoch && from != ruled_.leader) return;
     // Whoever led that epoch, another leads by now: its first token was seen with its certificate.
     if (epoch < ruled_.epoch)
-      return refuse(turn, from, message, {fencing::Refusal::old_token, office_token()});
+      return refuse(turn, from, {message.id, {token, {}, {}}},
+                    {fencing::Refusal::old_token, office_token()});
   }
   if (disk_.is_stalled(turn.now, disk_timeout(config_))) return;  // it would only wait in memory
+  if (intent && announces_ && intent->key.size() <= config_.resource.bytes) {
+    keep_intent(turn, *intent);
+    return owe(turn, from, ActAccepted{message.id});
+  }
   const auto verdict = resource_.accept(written_.next(), message.action);
   std::visit(
       Overloaded{[&](const fencing::Accepted& accepted) {

@@ -122,3 +122,23 @@ TEST_CASE("a critical action is in the trail, after a restart too, and its token
   CHECK(again.machine.trail().recent().back().what == audit::What(action));
   CHECK(again.machine.trail().state().epoch == Epoch(3));
 }
+
+TEST_CASE("answers to an action from before a restart count for no later action") {
+  Room before = acting_leader();
+  const ActionId old = std::get<Act>(sent(before.take(asked(1, Guard{"bed", "a"})), 1).at(0)).id;
+  Room room(4, room_config(), before.written);
+  (void)room.wake();
+  const auto voted = std::get<Voted>(room.written.back());
+  (void)room.sync();
+  for (const std::uint32_t voter : {1u, 2u, 3u}) {
+    quorum::Ballot ballot = voted.vote.ballot;
+    ballot.voter = NodeId(voter);
+    (void)room.take(from(voter, VoteCast{quorum::cast(ballot, key_of(voter))}));
+  }
+  for (const std::uint32_t member : {1u, 2u})
+    (void)room.take(from(member, HeartbeatAnswer{Epoch(2), BeatNumber(1), Renewal(1), 0}));
+  REQUIRE(sent(room.take(asked(2, Guard{"bed", "b"}))).size() == 3);
+  (void)room.sync();
+  for (const std::uint32_t member : {1u, 2u, 3u})
+    CHECK(replies(room.take(from(member, ActAccepted{old}))).empty());
+}

@@ -55,9 +55,11 @@ void AdvancedBully::beat(Turn& turn) {
     return step_down(turn);
   }
   if (!leading.pending.empty() && leading.pending.front().until <= turn.now) {
+    if (is_cut_from_good_disks(turn.now) && successor(turn.now)) return hand_over(turn);
     end_action(turn, Doubtful{});
     if (role() != RoleName::coordinator) return;
   }
+  keep_gathering(turn);
   round_trip_ = usual_round_trip(turn.now);
   const auto best = successor(turn.now);
   const bool may_return = turn.now >= leading.since + config_.min_office;

@@ -38,6 +38,7 @@ class Lists {
   [[nodiscard]] bool vouches(std::span<const NodeId> voters) const {
     return joint_.back().weight_of(voters) > joint_.back().faulty();
   }
+  [[nodiscard]] bool old_voters_may_lie() const { return !joint_.empty() && joint_.back().f > 0; }
 
   friend bool operator==(const Lists&, const Lists&) = default;
 

@@ -2,8 +2,9 @@
 //
 // Other lists end the office. The leader of a joint roster has the votes of a quorum of each list,
 // so its epoch is above every one of the old list and below every one of the new; that roster is
-// left once it has its lease. Nobody votes by other lists while a lease may hold that it has helped
-// to renew: until that has run out, or its holder is heard to have moved as well.
+// left once it has its lease and the values are copied (gathering.cpp). Nobody votes by other lists
+// while a lease may hold that it has helped to renew: until that has run out, or its holder is
+// heard to have moved as well.
 #include <algorithm>
 
 #include "core/advanced_bully/advanced_bully.hpp"
@@ -18,6 +19,7 @@ void AdvancedBully::adopt(Turn& turn, const Roster& roster) {
   if (moves) moved_in_ = ruled_.epoch;
   if (roster.names_folders()) persist(turn, Listed{roster, *moved_in_});
   if (!moves && !is_first) return;
+  gathering_.listed = gathering_.copied = written_;
   if (role() == RoleName::coordinator) step_down(turn);
   ruling_.reset();
   owed_.clear();
@@ -83,9 +85,13 @@ bool AdvancedBully::has_vote() const {
                         lists_.candidates().find(self()) == nullptr);
 }
 
+bool AdvancedBully::consents(Instant now, const Seats& next) const {
+  return consents_without_values(now, next) && new_voters_have_values();
+}
+
 // To a change only where the joint roster can elect, since that cannot be taken back. Whoever asks
 // knows that the newcomers are there.
-bool AdvancedBully::consents(Instant now, const Seats& next) const {
+bool AdvancedBully::consents_without_values(Instant now, const Seats& next) const {
   if (!roster_.names_folders() || !may_act(now)) return false;
   if (roster_.is_joint()) return true;
   Roster there{.number = {}, .voters = {}, .outgoing = {}, .learners = {self()}};

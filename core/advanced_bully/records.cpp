@@ -1,5 +1,6 @@
 #include "core/advanced_bully/records.hpp"
 
+#include "core/advanced_bully/intents.hpp"
 #include "core/fencing/resource.hpp"
 
 namespace lockstep::advanced_bully {
@@ -10,7 +11,8 @@ std::string flaw_in(const std::vector<Record>& records) {
   for (const Record& record : records) {
     if (const auto* action = std::get_if<fencing::Action>(&record)) actions.push_back(*action);
     const auto* retained = std::get_if<Retained>(&record);
-    if (retained != nullptr && retained->action.token.none()) return "a value has no token";
+    if (retained != nullptr && retained->action.token.none() && !unpack_intent(retained->action))
+      return "a value has no token";
     if (const auto* event = std::get_if<audit::Event>(&record)) trail.emplace_back(*event);
     if (const auto* snapshot = std::get_if<audit::Snapshot>(&record)) trail.emplace_back(*snapshot);
   }

@@ -58,6 +58,10 @@ struct Waiting {
   friend bool operator==(const Waiting&, const Waiting&) = default;
 };
 
+// In place of a score in a HeartbeatAnswer: AdvancedBully::lacks_values(). Earlier versions take it
+// for a very low score.
+inline constexpr std::int64_t still_gathering = unable + 1;
+
 // Of one member, as the leader knows it.
 struct Report {
   Instant heard;
@@ -74,6 +78,7 @@ struct Pending {
   ActionId id;
   Instant until;
   std::vector<NodeId> accepted;  // ascending
+  bool is_intent = false;        // `id` is that of the write's announcement
   friend bool operator==(const Pending&, const Pending&) = default;
 };
 

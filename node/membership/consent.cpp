@@ -25,6 +25,12 @@ std::string unreadiness(ServiceId service, const Roster& roster, const Seats& ne
   }
   const auto& [first, its] = *said.begin();
   for (const auto& [node, opinion] : said) {
+    if (service == ServiceId::election &&
+        (opinion->settings ^ its->settings) == copies_values_safely)
+      return fmt::format(
+          "members {} and {} run different releases, and below level 3 the older one can lose "
+          "guarded values in a change of members; upgrade every member first",
+          first.value(), node.value());
     if (opinion->settings != its->settings)
       return fmt::format(
           "members {} and {} differ in {}; give both the same", first.value(), node.value(),
@@ -54,6 +60,10 @@ std::string obstacle_of(ServiceId service, const Roster& roster, const Seats& ne
   }
   if (std::any_of(said.begin(), said.end(), [](const auto& one) { return one.second->consents; }))
     return "";
+  for (const auto& [node, opinion] : said) {
+    if (service == ServiceId::election && !opinion->lacks.empty())
+      return fmt::format("at member {}: {}", node.value(), opinion->lacks);
+  }
   if (service == ServiceId::election)
     return "the election needs a quorum of the old voters and of the new, and a dead leader's "
            "lease to run out; see lockstepctl election status";

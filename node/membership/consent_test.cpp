@@ -60,6 +60,21 @@ TEST_CASE("a joint roster waits for the consent alone") {
   CHECK(step.obstacle().empty());
 }
 
+TEST_CASE("the election names an older release before a change, and a disputed key during it") {
+  Step step;
+  for (const std::uint32_t node : {1U, 2U, 4U})
+    step.runs(node) = {ServiceId::election, true, 42 ^ copies_values_safely, ""};
+  CHECK(step.obstacle().empty());
+  step.opinions[NodeId(2)][0].settings = 42;
+  CHECK(step.obstacle().starts_with("members 1 and 2 run different releases"));
+
+  step.roster.outgoing = std::exchange(step.roster.voters, step.next);
+  step.opinions[NodeId(4)][0].lacks = "a key";
+  CHECK(step.obstacle().empty());
+  for (auto& [node, votes] : step.opinions) votes[0].consents = false;
+  CHECK(step.obstacle() == "at member 4: a key");
+}
+
 TEST_CASE("during a conversion no voter leaves before the groups run and consent") {
   Step step;
   for (const NodeId node : {NodeId(1), NodeId(2)}) require_vote_of_groups(step.opinions[node]);

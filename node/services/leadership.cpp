@@ -45,6 +45,7 @@ void Leadership::end_of_burst() {
   const Instant now = net::now();
   const kv::Replica& store = driver_.replica();
   tend_contact(now);
+  part_.election().set_imports(store.store().guarded().taken_over());
   if (leadership::store_guards(store.raft()))
     part_.api().show(store.store().fences().granted(leadership::election_issuer).newest,
                      fence().has_value());

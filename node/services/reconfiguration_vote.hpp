@@ -10,6 +10,11 @@
 
 namespace lockstep::node {
 
+// XORed into the election's settings while a change of members has to copy guarded values under a
+// Byzantine quorum. Releases that can lose such a value do not do this, so the store's leader finds
+// different settings and refuses the change, whichever release it runs.
+inline constexpr std::uint64_t copies_values_safely = 1;
+
 struct ReconfigurationVote {
   ServiceId service{};
   bool consents = false;       // for all members (core/base/roster.hpp)

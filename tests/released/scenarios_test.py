@@ -20,6 +20,8 @@ from support import ROOT, Checks, in_parallel, program_from_arguments, stories  
 
 # With the number of their scenarios.
 RELEASES = {"f885ff7": 106, "18bf908": 217, "c045483": 259, "d64806e": 269, "44b99f1": 292}
+# These expected the violation of a built-in protocol that has been fixed since.
+FIXED = {"witnesses_disagree.json"}
 PROSE = ("title", "why", "source")
 STRING_OR_COMMENT = re.compile(r'("(?:\\.|[^"\\])*")|//[^\n]*|/\*.*?\*/', re.S)
 
@@ -61,7 +63,8 @@ def check_release(checks, program, folder, covered):
     changed = [path for path in scenarios if meaning(path) not in covered]
     covered.update(map(meaning, changed))
     fabrics = ["loop", "simgrid"] if program.has_simgrid else ["loop"]
-    runs = [(path, "--fabric", fabric) for path in changed for fabric in fabrics]
+    runs = [(path, "--fabric", fabric, *(("--set", "expect={}") if path.name in FIXED else ()))
+            for path in changed for fabric in fabrics]
     for run, answer in zip(runs, in_parallel(lambda run: program.run("run", *run, "--no-write", "--quiet"), runs)):
         checks.that(answer.code == 0 and answer.verdict().get("verdict") == "pass", " ".join(map(str, run)), answer)
     print(f"{folder.name}: ran {len(changed)} of {len(scenarios)} scenarios; the others are unchanged")

@@ -10,6 +10,7 @@
 #include "core/advanced_bully/records.hpp"
 #include "core/base/digest.hpp"
 #include "core/leadership/store_contact.hpp"
+#include "core/raft/configuration.hpp"
 #include "core/text/to_text.hpp"
 #include "net/true_random.hpp"
 #include "node/crypto/key_files.hpp"
@@ -162,10 +163,31 @@ void Election::follow(const Roster& roster) {
   if (audit_) audit_->limit({config_.election.audit_bytes, days(config_.election.audit_days)});
 }
 
+void Election::reach(std::uint32_t level) {
+  is_below_fencing_level_ = level < raft::fencing_level;
+  if (!is_below_fencing_level_) order(advanced_bully::Upgraded{});
+}
+
+// The imports of a quorum of the old voters include every acknowledged value.
+bool Election::store_has_values() const {
+  const Roster& roster = machine().roster();
+  return imports_.ended ||
+         (roster.is_joint() &&
+          advanced_bully::Lists(machine_config_, roster).is_old_quorum(imports_.from, {}));
+}
+
 ReconfigurationVote Election::opinion(RosterNumber roster, const Seats& next) {
-  ReconfigurationVote said{ServiceId::election,
-                           machine().roster().number == roster && machine().consents(now(), next),
-                           0, read_keys(next)};
+  const bool copies = !store_has_values();
+  const bool consents =
+      copies ? machine().consents(now(), next) : machine().consents_without_values(now(), next);
+  ReconfigurationVote said{ServiceId::election, machine().roster().number == roster && consents, 0,
+                           read_keys(next)};
+  if (const auto key = machine().disputed_key();
+      key && copies && machine().lacks_values() && said.lacks.empty())
+    said.lacks = fmt::format(
+        "too few old voters confirm the newest value of the guarded key {}; start the missing "
+        "voters, or write that key again",
+        to_text(*key));
   Digest settings;
   fold(settings, advanced_bully::Lists(machine_config_, {{}, next, {}, {}}).table());
   fold(settings, machine_config_.score.weights.id);
@@ -173,6 +195,9 @@ ReconfigurationVote Election::opinion(RosterNumber roster, const Seats& next) {
     if (const auto* key = keys_.find(seat.node)) fold(settings, *key);
   }
   said.settings = settings.value();
+  if (is_below_fencing_level_ &&
+      advanced_bully::Lists(machine_config_, machine().roster()).table().f > 0)
+    said.settings ^= copies_values_safely;
   return said;
 }
 

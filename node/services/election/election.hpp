@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/advanced_bully/advanced_bully.hpp"
+#include "core/kv/saved.hpp"
 #include "net/log/log.hpp"
 #include "node/config/config.hpp"
 #include "node/services/driver.hpp"
@@ -37,6 +38,9 @@ class Election final : public ServiceDriver<advanced_bully::AdvancedBully> {
   // Both read the folder of keys again.
   void follow(const Roster& roster);
   [[nodiscard]] ReconfigurationVote opinion(RosterNumber roster, const Seats& next);
+  void reach(std::uint32_t level);
+  // Which members have imported their guarded values into the store.
+  void set_imports(const kv::TakenOver& imports) { imports_ = imports; }
   // A leader resigns, if another one can lead.
   void lay_down();
   // This member cannot write to the store (core/leadership/store_contact.hpp).
@@ -63,6 +67,7 @@ class Election final : public ServiceDriver<advanced_bully::AdvancedBully> {
   [[nodiscard]] bool fills_disk(const advanced_bully::Message& message) const override;
   // Why that of some of these is not there; empty: all are.
   [[nodiscard]] std::string read_keys(const Seats& of);
+  [[nodiscard]] bool store_has_values() const;
   void open_audit(const std::vector<advanced_bully::Record>& records);
   void tell(const audit::What& what);
   void sample();
@@ -81,6 +86,8 @@ class Election final : public ServiceDriver<advanced_bully::AdvancedBully> {
   RecordSeq released_;
   FlatMap<NodeId, quorum::PublicKey> keys_;
   bool lacks_keys_ = false;
+  bool is_below_fencing_level_ = false;
+  kv::TakenOver imports_;
   std::deque<audit::Event> events_;
   std::map<audit::Kind, std::uint64_t> counts_;
   Watcher watcher_;

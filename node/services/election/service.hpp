@@ -1,7 +1,6 @@
 // ElectionService: the election beside the store (docs/protocols/election.md).
 #pragma once
 
-#include "core/raft/configuration.hpp"
 #include "node/services/election/api.hpp"
 #include "node/services/election/election.hpp"
 #include "node/services/service.hpp"
@@ -26,9 +25,7 @@ class ElectionService final : public Service {
   }
   void end_of_burst(Duration sync) override { election_.end_of_burst(sync); }
   void follow(const Roster& roster) override { election_.follow(roster); }
-  void reach(std::uint32_t level) override {
-    if (level >= raft::fencing_level) election_.order(advanced_bully::Upgraded{});
-  }
+  void reach(std::uint32_t level) override { election_.reach(level); }
   [[nodiscard]] std::optional<ReconfigurationVote> opinion(RosterNumber roster,
                                                            const Seats& next) override {
     return election_.opinion(roster, next);

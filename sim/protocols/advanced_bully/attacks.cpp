@@ -56,6 +56,7 @@ void draw_advanced_bully_settings(Sketch& sketch) {
   if (dice.one_in(4)) config["adapts_weights"] = false;
   sketch.stage.beat = silence;
   draw_rosters(sketch, config);
+  sketch.stage.disks_are_named = config.contains("members");  // beside traitors too
   sketch.scenario["config"] = config;
   sketch.guarded = false;
   // Whoever leads acts as often as it may.
@@ -67,6 +68,9 @@ void draw_advanced_bully_settings(Sketch& sketch) {
   if (!dice.one_in(4)) network["wire"] = false;
   sketch.scenario["network"] = network;
   draw_noise(sketch, sketch.owes ? room / 2 : silence * 4);
+  if (Json& noise = sketch.scenario["network"];
+      noise.contains("duplicate") && !noise.contains("ordering") && dice.one_in(2))
+    noise["duplicate_by"] = dice.span(heartbeat, silence * 8);
   if (!dice.one_in(4))
     sketch.scenario["disk"]["latency"] =
         draw_latency_up_to(dice, sketch.owes ? room / 2 : silence * 2);
@@ -107,46 +111,52 @@ void draw_crash_while_moving(Sketch& sketch) {
   faults.push_back({{"after", "0 s"}, {"until", until}, {"crash", "all"}, {"for", down}});
 }
 
-// Whether a new voter may have to copy values that count only with more than one witness.
-bool gathers_from_witnesses(const Json& scenario) {
-  const Json config = scenario.value("config", Json::object());
-  if (config.value("quorum", "") == "majority" || config.value("f", 1) == 0) return false;
-  const Json& faults = scenario["faults"];
-  return std::any_of(faults.begin(), faults.end(), [](const Json& fault) {
-    return fault.contains("wipe") || fault.contains("change_members");
-  });
-}
-
-// Such a voter is sure to get an acknowledged value only if no witness has overwritten it
-// (scenarios/advanced_bully/witnesses_disagree.json).
-void write_each_key_once(Sketch& sketch) {
-  Json faults = Json::array();
-  bool dropped = false;
-  for (const Json& fault : sketch.scenario["faults"]) {
-    dropped = fault.contains("act") || (dropped && fault.contains("after"));
-    if (!dropped) faults.push_back(fault);
+// The leader loses its followers one after the other while it overwrites a key, so that they keep
+// different values. Then a voter is replaced or removed.
+void draw_uneven_values(Sketch& sketch) {
+  Dice& dice = sketch.dice;
+  const Stage& stage = sketch.stage;
+  if (!(stage.disks_are_named || stage.members_change) || !dice.one_in(3)) return;
+  const Duration from = sketch.calm * dice.between(20, 70) / 100;
+  const Duration step = std::min(stage.beat / 2, (sketch.calm - from) / (stage.nodes + 2));
+  if (step < milliseconds(4)) return;
+  Json& faults = sketch.scenario["faults"];
+  const Duration end = from + step * stage.nodes;
+  faults.push_back({{"every", to_text(step / 4)},
+                    {"from", to_text(from)},
+                    {"until", to_text(end)},
+                    {"act", "coordinator"}});
+  const std::uint32_t first = dice.below(stage.nodes);
+  for (std::uint32_t n = 0; n + 1 < stage.nodes; ++n) {
+    const Duration at = from + step * n + step * dice.between(1, 99) / 100;
+    const std::string follower = node_name((first + n) % stage.nodes + 1);
+    faults.push_back({{"at", to_text(at)},
+                      {"cut", {{"from", "coordinator"}, {"to", follower}}},
+                      {"for", to_text(end + step - at)}});
   }
-  for (const char* verb : {"act", "act_large"}) {
-    const Duration at = sketch.calm * sketch.dice.between(1, 80) / 100;
-    faults.push_back({{"at", to_text(at)}, {verb, "coordinator"}});
+  if (stage.disks_are_named && (!stage.members_change || dice.one_in(2))) {
+    faults.push_back({{"at", to_text(end)}, {"wipe", "coordinator"}, {"for", to_text(step)}});
+  } else {
+    faults.push_back(
+        {{"at", to_text(end)}, {"change_members", {{"remove", node_name(stage.nodes)}}}});
   }
-  sketch.scenario["faults"] = faults;
 }
 
 // A longer period spreads the requests, so that each action ends before the next is requested. A
 // leader must then notice its fault without the help of a waiting action.
 std::optional<Duration> sparse_action_owed(const Scenario& scenario, const Harms& harms) {
-  const auto owed = action_owed(scenario, harms);
+  const auto owed = election_action_owed(scenario, harms);
   return owed ? std::optional(*owed * 4) : std::nullopt;
 }
 
 void draw_advanced_bully_workload(Sketch& sketch) {
   Dice& dice = sketch.dice;
   draw_crash_while_moving(sketch);
-  if (gathers_from_witnesses(sketch.scenario)) return write_each_key_once(sketch);
+  draw_uneven_values(sketch);
   if (dice.one_in(3)) draw_backlog(sketch);
   if (dice.one_in(4)) return;
-  draw_lasting_fault(sketch, {"act"}, dice.one_in(2) ? action_owed : sparse_action_owed);
+  draw_lasting_fault(sketch, {"act"}, dice.one_in(2) ? election_action_owed : sparse_action_owed,
+                     LastingFaults::any);
 }
 
 std::vector<FaultKind> advanced_bully_survives() {
@@ -166,10 +176,7 @@ bool elects_without(const Scenario& scenario, std::size_t lost) {
   const quorum::Table table = base_table(advanced_bully_settings(scenario), scenario.nodes);
   std::vector<std::uint64_t> weights;
   for (const quorum::Member& member : table.members) weights.push_back(member.weight.value());
-  std::sort(weights.begin(), weights.end());
-  std::uint64_t left = 0;
-  for (std::size_t i = 0; i + lost < weights.size(); ++i) left += weights[i];
-  return left >= table.threshold();
+  return weight_without(std::move(weights), lost) >= table.threshold();
 }
 
 // Every large value goes to all members over the leader's link.
@@ -185,30 +192,44 @@ Duration time_for_backlog(const Scenario& scenario) {
 }
 
 // Whoever is passed over may be the only one that can win, until the cool-down is over.
-std::optional<Duration> owes_advanced_bully(const Scenario& scenario, const Harms& harms) {
+std::optional<Duration> election_owed(const Scenario& scenario, const Harms& harms) {
   const advanced_bully::Config config = advanced_bully_settings(scenario);
   const Duration message = longest_message(scenario, false);
   const Duration disk = longest_of(scenario.disk.latency);
   const bool quick = message * 2 + disk * 2 < config.answer_timeout &&
                      config.heartbeat * 2 + message * 2 < config.election_timeout &&
                      message * 4 + disk < usable(config.lease) - config.lease.renew_every;
-  const bool late_copies = scenario.network.duplicate_by > Duration(0);
-  if (!quick || late_copies || harms.one_way) return std::nullopt;
-  if (!rosters_go_on(scenario, harms)) return std::nullopt;
-  if (has_fault<Wipe>(scenario) && !elects_without(scenario, (scenario.nodes - 1) / 2))
-    return std::nullopt;
+  if (!quick) return std::nullopt;
   const Duration round = config.answer_timeout + config.coordinator_timeout;
   return config.election_timeout * 2 + config.cool_down + config.lease.length + round * 6 +
-         (message + disk) * 10 + harms.late + time_for_backlog(scenario);
+         (message + disk) * 10 + harms.late + time_for_backlog(scenario) +
+         scenario.network.duplicate_by * 2;
+}
+
+// Recovery means that all connected nodes know the leader. A node that only the leader cannot reach
+// never does, so the rule "no progress" judges single cut links instead.
+std::optional<Duration> owes_advanced_bully(const Scenario& scenario, const Harms& harms) {
+  if (harms.one_way && (has_fault<Cut>(scenario) || has_fault<Traitor>(scenario)))
+    return std::nullopt;
+  return election_owed(scenario, harms);
 }
 
 }  // namespace
 
-// A stalled disk is noticed first, and a leader that hears nobody lets its lease run out.
+std::uint64_t weight_without(std::vector<std::uint64_t> weights, std::size_t lost) {
+  std::sort(weights.begin(), weights.end());
+  std::uint64_t left = 0;
+  for (std::size_t i = 0; i + lost < weights.size(); ++i) left += weights[i];
+  return left;
+}
+
 std::optional<Duration> action_owed(const Scenario& scenario, const Harms& harms) {
-  Harms as_if_down = harms;
-  as_if_down.one_way = false;
-  const auto election = owes_advanced_bully(scenario, as_if_down);
+  return rosters_go_on(scenario, harms) ? election_action_owed(scenario, harms) : std::nullopt;
+}
+
+// A stalled disk is noticed first, and a leader that hears nobody lets its lease run out.
+std::optional<Duration> election_action_owed(const Scenario& scenario, const Harms& harms) {
+  const auto election = election_owed(scenario, harms);
   if (!election || !elects_without(scenario, harms.nodes.size() + harms.somebody + harms.spoilt))
     return std::nullopt;
   const advanced_bully::Config config = advanced_bully_settings(scenario);

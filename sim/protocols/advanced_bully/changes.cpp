@@ -79,15 +79,16 @@ void AdvancedBullyChanges::stepped(Instant now, const advanced_bully::AdvancedBu
     if (send != nullptr && std::holds_alternative<advanced_bully::VoteCast>(send->message))
       report("configuration safety", flaw_of_vote(now, node));
     const auto* answer = std::get_if<Answer<advanced_bully::Reply>>(&effect);
-    if (const auto* done =
-            answer == nullptr ? nullptr : std::get_if<advanced_bully::Guarded>(&answer->reply))
+    const auto* done =
+        answer == nullptr ? nullptr : std::get_if<advanced_bully::Guarded>(&answer->reply);
+    if (done != nullptr && !exempt_.contains(node))
       acknowledged_[state.roster.number] =
           std::max(acknowledged_[state.roster.number], done->token);
     const auto* notify = std::get_if<Notify<audit::What>>(&effect);
     if (notify == nullptr || !std::holds_alternative<audit::ElectionWon>(notify->notice)) continue;
     report("configuration safety", flaw_of_election(now, state.roster, machine.epoch()));
     for (const auto& [under, token] : acknowledged_) {
-      if (state.roster.is_joint() && exempt_.empty() && under < state.roster.number &&
+      if (state.roster.is_joint() && !machine.lacks_values() && under < state.roster.number &&
           machine.resource().durable() < token)
         report("configuration safety",
                "is elected by the old and the new membership, but lacks the value written with "
@@ -124,10 +125,11 @@ std::string AdvancedBullyChanges::flaw_of_election(Instant now, const Roster& ro
 }
 
 std::string AdvancedBullyChanges::flaw_of_vote(Instant now, NodeId voter) const {
-  if (!true_clocks_ || !exempt_.empty() || !grants_.contains(voter)) return "";
+  if (!true_clocks_ || exempt_.contains(voter) || !grants_.contains(voter)) return "";
   for (const auto& [holder, grant] : grants_.at(voter)) {
     if (grant.until <= now || !has_earlier_lists(grant.under, nodes_[voter.value() - 1].roster))
       continue;
+    if (exempt_.contains(holder)) continue;  // it may falsely say that it has moved
     const RosterNumber under = grant.under.number;
     const auto is_later = [&](const auto& election) { return under < election.second.number; };
     if (std::none_of(elections_.begin(), elections_.end(), is_later))

@@ -1,10 +1,10 @@
 // The rules of an election whose members change and whose records are released.
 //
 // Configuration safety: only a folder that the roster names votes; the epochs of later lists are
-// higher; who is elected by two lists has what was acknowledged before, where nobody lies; and
-// where clocks keep time nobody is elected while a lease of earlier lists holds, nor votes while it
-// may for all that the voter knows. Released too early: a start without the released records comes
-// to the same as one with them.
+// higher; who is elected by two lists has what was acknowledged before, unless it says that it
+// lacks values; and where clocks keep time nobody is elected while a lease of earlier lists holds,
+// nor votes while it may for all that the voter knows. Released too early: a start without the
+// released records comes to the same as one with them.
 #pragma once
 
 #include <cstdint>
@@ -39,8 +39,8 @@ class AdvancedBullyChanges {
   [[nodiscard]] const Roster& roster() const { return newest_; }  // that anybody goes by
   [[nodiscard]] bool has_vote(NodeId node, const Roster& by) const;
   [[nodiscard]] bool has_released() const { return released_; }
-  // Leases and values across a change of members are judged only with true clocks and no traitor.
-  [[nodiscard]] bool judges_fully() const { return !named_ || (true_clocks_ && exempt_.empty()); }
+  // Leases across a change of members are judged only with true clocks.
+  [[nodiscard]] bool judges_fully() const { return !named_ || true_clocks_; }
 
  private:
   struct Node {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/advanced_bully/intents.hpp"
 #include "core/advanced_bully/lists.hpp"
 #include "core/text/to_text.hpp"
 
@@ -52,6 +53,7 @@ void AdvancedBullyDeeds::started(NodeId node, const std::vector<advanced_bully::
   // Counted anew in every incarnation.
   for (auto& [epoch, vote] : state.votes) vote.second = {};
   for (auto& [token, number] : state.actions) number = {};
+  for (auto& [intent, number] : state.intents) number = {};
   state.written = {};
 }
 
@@ -64,6 +66,9 @@ void AdvancedBullyDeeds::write(Node& state, const advanced_bully::Record& record
   }
   if (const auto* action = std::get_if<fencing::Action>(&record))
     state.actions.emplace(action->token, state.written);
+  const auto* retained = std::get_if<advanced_bully::Retained>(&record);
+  if (retained != nullptr && retained->action.token.none())
+    state.intents.emplace(retained->action.value, state.written);
 }
 
 void AdvancedBullyDeeds::stepped(Instant now, Instant told, NodeId node,
@@ -97,8 +102,11 @@ void AdvancedBullyDeeds::note_event(const Turn& turn) {
   if (const auto* durable = std::get_if<Persisted>(&turn.event))
     state.durable = std::max(state.durable, durable->upto);
   if (is_told_to_vote_twice(turn.event)) state.exempt = true;
-  if (const auto* act = received<advanced_bully::Act>(turn.event))
+  if (const auto* act = received<advanced_bully::Act>(turn.event)) {
     state.asked[{sender(turn.event), act->id}].insert(act->action.token);
+    if (act->action.token.none())
+      state.announced[{sender(turn.event), act->id}].insert(act->action.value);
+  }
   const auto* answer = received<advanced_bully::HeartbeatAnswer>(turn.event);
   if (answer == nullptr || state.leader != turn.node || answer->epoch != state.epoch) return;
   state.lease.answered(answer->renewal, sender(turn.event));
@@ -199,15 +207,18 @@ void AdvancedBullyDeeds::said(Turn& turn, NodeId to, const advanced_bully::Messa
              "announces its vote for " + called(ballot.claim.candidate) + " in epoch " +
                  to_text(ballot.epoch) + " before that is durable");
   } else if (const auto* accepted = std::get_if<advanced_bully::ActAccepted>(&message)) {
-    const auto& asked = state.asked[{to, accepted->id}];  // a later life counts from 1 again
-    if (std::none_of(asked.begin(), asked.end(), [&](const fencing::Token& token) {
-          const auto taken = state.actions.find(token);
-          return taken != state.actions.end() && taken->second <= state.durable;
-        }))
+    const auto is_durable = [&](auto& requests, const auto& records) {
+      const auto& asked = requests[{to, accepted->id}];  // a traitor may use an id twice
+      return std::any_of(asked.begin(), asked.end(), [&](const auto& one) {
+        const auto taken = records.find(one);
+        return taken != records.end() && taken->second <= state.durable;
+      });
+    };
+    if (!is_durable(state.asked, state.actions) && !is_durable(state.announced, state.intents))
       report(turn, "said before durable",
              "acknowledges an action from " + called(to) + " before that is durable");
   } else if (const auto* act = std::get_if<advanced_bully::Act>(&message)) {
-    acted(turn, act->action.token);
+    if (!advanced_bully::unpack_intent(act->action)) acted(turn, act->action.token);
   } else if (std::holds_alternative<advanced_bully::HeartbeatAnswer>(message)) {
     // One that waited for the disk or for an old lease is no news of the leader.
     const auto* beat = received<advanced_bully::Heartbeat>(turn.event);

@@ -60,6 +60,8 @@ class AdvancedBullyDeeds {
     std::map<Epoch, std::pair<NodeId, RecordSeq>> votes;  // for whom, by which record
     std::map<fencing::Token, RecordSeq> actions;
     std::map<std::pair<NodeId, advanced_bully::ActionId>, std::set<fencing::Token>> asked;
+    std::map<std::string, RecordSeq> intents;  // in their packed form
+    std::map<std::pair<NodeId, advanced_bully::ActionId>, std::set<std::string>> announced;
     NodeId leader;
     Epoch epoch;
     Instant heard;                       // of that leader, latest

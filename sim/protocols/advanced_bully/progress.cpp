@@ -6,6 +6,7 @@
 #include "core/text/to_text.hpp"
 #include "sim/scenario/fault_spec.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/world/random_faults/draw_treason.hpp"
 #include "sim/world/random_faults/kinds.hpp"
 
 namespace lockstep::sim {
@@ -22,9 +23,10 @@ bool is_steady_load(const Fault& fault) {
 }
 
 // Of these the estimates know nothing.
-bool is_beyond_estimates(const Scenario& scenario) {
-  const auto corrupts = [](const Fault& fault) {
-    return spec_of(fault.action).corrupts != Corrupts::nothing;
+bool is_beyond_estimates(const Scenario& scenario, LastingFaults lasting) {
+  const auto corrupts = [&](const Fault& fault) {
+    return lasting == LastingFaults::one_kind &&
+           spec_of(fault.action).corrupts != Corrupts::nothing;
   };
   return scenario.byzantine || scenario.exploration || scenario.edits || scenario.processors ||
          !scenario.servers.empty() || !scenario.network.platform.empty() ||
@@ -35,20 +37,36 @@ bool is_beyond_estimates(const Scenario& scenario) {
 struct Obligation {
   Instant from;
   Duration period;
+  std::size_t lost;
 };
 
-std::optional<Obligation> obligation_of(const Scenario& scenario, WriteOwed owed) {
-  if (is_beyond_estimates(scenario)) return std::nullopt;
+// Traitors count as lost nodes, whatever they do.
+Harms harms_with_traitors(Scenario scenario) {
+  const Reach traitors = traitors_in(scenario);
+  std::erase_if(scenario.faults, [](const Fault& fault) {
+    return spec_of(fault.action).corrupts == Corrupts::word;
+  });
+  Harms harms = harms_of(scenario);
+  harms.lose(traitors);
+  harms.one_way = harms.one_way || traitors.size() > 0;
+  // A traitor that is named by its role cannot be told from an honest leader.
+  harms.unclear = harms.unclear || traitors.somebody > 0;
+  return harms;
+}
+
+std::optional<Obligation> obligation_of(const Scenario& scenario, WriteOwed owed,
+                                        LastingFaults lasting) {
+  if (is_beyond_estimates(scenario, lasting)) return std::nullopt;
   Scenario plain = scenario;
   std::erase_if(plain.faults, is_steady_load);
-  const Harms harms = harms_of(plain);
+  const Harms harms = harms_with_traitors(plain);
   const bool is_lossy = !scenario.network.loss.never() && !harms.calm;
-  // One kind of fault must remain. With both, a member with a bad disk may renew the lease of a
-  // leader that reaches too few good disks.
-  if (harms.unclear || is_lossy || harms.bad_disks == harms.one_way) return std::nullopt;
+  const bool applies = lasting == LastingFaults::any ? harms.bad_disks || harms.one_way
+                                                     : harms.bad_disks != harms.one_way;
+  if (harms.unclear || is_lossy || !applies) return std::nullopt;
   const auto period = owed(plain, harms);
   if (!period) return std::nullopt;
-  return Obligation{harms.last, *period};
+  return Obligation{harms.last, *period, harms.nodes.size() + harms.somebody + harms.spoilt};
 }
 
 void add_lasting_fault(Sketch& sketch, Json& faults, const std::string& at) {
@@ -72,23 +90,42 @@ void add_lasting_fault(Sketch& sketch, Json& faults, const std::string& at) {
   if (dice.one_in(3)) cut(other, one);
 }
 
+// The leader may keep a quorum for its lease, but none for its writes.
+void add_cut_and_bad_disk(Sketch& sketch, Json& faults, const std::string& at) {
+  Dice& dice = sketch.dice;
+  const std::uint32_t nodes = sketch.stage.nodes, first = dice.between(1, nodes);
+  faults.push_back({{"at", at}, {dice.pick({"full_disk", "stall_disk"}), node_name(first)}});
+  Json some = Json::array();
+  for (std::uint32_t n = dice.between(2, nodes / 2); n > 0; --n)
+    some.push_back(node_name((first + n - 1) % nodes + 1));
+  faults.push_back({{"at", at}, {"cut", {{"from", sketch.stage.roles.front()}, {"to", some}}}});
+}
+
 }  // namespace
 
-ProgressRule::ProgressRule(const Scenario& scenario, std::string verb, WriteOwed owed)
+ProgressRule::ProgressRule(const Scenario& scenario, std::string verb, WriteOwed owed,
+                           LastingFaults lasting)
     : verb_(std::move(verb)), scenario_(&scenario) {
   const auto load = std::find_if(scenario.faults.rbegin(), scenario.faults.rend(), [&](auto& one) {
     return is_steady_load(one) && std::get<Tell>(one.action).verb == verb_;
   });
   if (load == scenario.faults.rend()) return;
   is_asked_ = true;
-  const auto obligation = obligation_of(scenario, owed);
+  const auto obligation = obligation_of(scenario, owed, lasting);
   if (!obligation) return;
+  lost_ = obligation->lost;
   period_ = std::max(obligation->period, load->period * least_requests);
   from_ = latest_ = std::max(obligation->from, load->from);
   until_ = load->until;
 }
 
 void ProgressRule::succeeded(Instant now) { latest_ = std::max(latest_, now); }
+
+void ProgressRule::postpone(Instant now) {
+  if (now <= from_) return;
+  from_ = latest_ = now;
+  was_postponed_ = true;
+}
 
 void ProgressRule::judge(Instant now, std::vector<Violation>& found) {
   if (!period_ || now > until_) return;
@@ -104,6 +141,10 @@ void ProgressRule::judge(Instant now, std::vector<Violation>& found) {
 void ProgressRule::list_checks(CheckList& checks) const {
   const std::string rule = "no progress";
   if (has_judged_) return;
+  if (period_ && was_postponed_) {
+    return checks.skipped(rule, "a traitor leads, or the voters may lack a quorum",
+                          "leave an honest leader and a healthy quorum");
+  }
   if (period_) {
     return checks.skipped(rule, "the requests end before the deadline of " + to_text(*period_),
                           "keep them going for longer");
@@ -120,7 +161,8 @@ void ProgressRule::list_checks(CheckList& checks) const {
   }
 }
 
-void draw_lasting_fault(Sketch& sketch, std::initializer_list<const char*> verbs, WriteOwed owed) {
+void draw_lasting_fault(Sketch& sketch, std::initializer_list<const char*> verbs, WriteOwed owed,
+                        LastingFaults lasting) {
   if (!sketch.owes || sketch.stage.nodes < 3) return;
   const Duration beat = sketch.stage.beat;
   Json scenario = sketch.scenario;
@@ -128,11 +170,16 @@ void draw_lasting_fault(Sketch& sketch, std::initializer_list<const char*> verbs
   for (const char* remedy : {"heal", "restart", "resume"})
     faults.push_back({{"at", to_text(sketch.calm)}, {remedy, "all"}});
   const Duration from = sketch.calm + beat * sketch.dice.between(1, 12);
-  add_lasting_fault(sketch, faults, to_text(from));
+  if (lasting == LastingFaults::one_kind) {
+    add_lasting_fault(sketch, faults, to_text(from));
+  } else if (sketch.stage.culprits.empty()) {  // otherwise the traitors are the lasting fault
+    const bool both = sketch.stage.nodes >= 5 && sketch.dice.one_in(2);
+    (both ? add_cut_and_bad_disk : add_lasting_fault)(sketch, faults, to_text(from));
+  }
 
   Json trial = scenario;
   trial["duration"] = to_text(from + beat * 100);
-  const auto obligation = obligation_of(parse_scenario("drawn", trial.dump()), owed);
+  const auto obligation = obligation_of(parse_scenario("drawn", trial.dump()), owed, lasting);
   if (!obligation) return;
   const Duration period = milliseconds(obligation->period.ns() / 1'000'000 + least_requests);
   const Duration gap = milliseconds(period.ns() / 1'000'000 / (2 * least_requests) + 1);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/quorum/ideal_scheme.hpp"
+#include "sim/base/member_name.hpp"
 #include "sim/protocols/advanced_bully/attacks.hpp"
 #include "sim/protocols/advanced_bully/changes.hpp"
 #include "sim/protocols/advanced_bully/deeds.hpp"
@@ -14,6 +15,7 @@
 #include "sim/protocols/advanced_bully/progress.hpp"
 #include "sim/protocols/advanced_bully/resources.hpp"
 #include "sim/protocols/advanced_bully/rules.hpp"
+#include "sim/protocols/advanced_bully/values.hpp"
 #include "sim/world/no_client.hpp"
 #include "sim/world/processor/signatures.hpp"
 #include "sim/world/protocol.hpp"
@@ -35,9 +37,11 @@ class ElectionWatch {
                simulated_keyring(scenario, NodeId(1)), scenario.nodes),
         lists_(scenario),
         leases_(scenario),
-        progress_(scenario, "act", action_owed),
+        values_(scenario),
+        progress_(scenario, "act", election_action_owed, LastingFaults::any),
         promised_(promised_table(scenario)),
         hand_over_(longest_hand_over(advanced_bully_settings(scenario))),
+        announces_(advanced_bully_settings(scenario).older_lease == Duration()),
         seen_(scenario.nodes) {
     for (const Fault& fault : scenario.faults) {
       const Corrupts corrupts = spec_of(fault.action).corrupts;
@@ -52,6 +56,8 @@ class ElectionWatch {
     rules_.started(now, node, durable);
     deeds_.started(node, durable);
     resources_.started(node);
+    values_.started(node, durable, wiped);
+    counted_.reset();
     seen_[node.value() - 1] = {};
   }
 
@@ -78,7 +84,8 @@ class ElectionWatch {
       rules_.told_durable(node, durable->upto);
     const auto resigned_before = resigned_;
     for (const auto& effect : effects) look_at(now, node, effect);
-    progress_.judge(now, rules_.violations());
+    values_.stepped(now, told_, machine, event, effects, rules_.violations());
+    judge_progress(now, machine);
     resources_.stepped(now, told_, node, event, effects, rules_.violations());
     asked_ += resigned_ != resigned_before && is_asked_to_hand_over(event);
     Seen& before = seen_[node.value() - 1];
@@ -122,7 +129,9 @@ class ElectionWatch {
   // An orderly hand-over takes an election.
   void judge_quiet(Instant now, const Cluster<AdvancedBully>& cluster) {
     if (resigned_ && now - *resigned_ < hand_over_) return;
-    rules_.judge_quiet(now, groups(now, cluster));
+    const std::vector<ElectionGroup> all = groups(now, cluster);
+    rules_.judge_quiet(now, all);
+    for (const ElectionGroup& group : all) judge_copying(now, group, cluster);
   }
   void finished(Instant, const Cluster<AdvancedBully>&) {}
 
@@ -179,8 +188,7 @@ class ElectionWatch {
                      "leave out the faults that damage disks");
     }
     if (!lists_.judges_fully()) {
-      checks.skipped("configuration safety",
-                     "wrong clocks or traitors may invalidate the old members' leases",
+      checks.skipped("configuration safety", "wrong clocks may invalidate the old members' leases",
                      "leave out those faults");
     }
   }
@@ -201,7 +209,42 @@ class ElectionWatch {
       lists_.exempt(target.id);
       leases_.exempt(target.id);
       resources_.exempt(target.id);
+      values_.exempt(target.id);
+      traitors_.insert(target.id);
     }
+  }
+  // Any quorum of honest old voters has enough witnesses for its values.
+  void judge_copying(Instant now, const ElectionGroup& group,
+                     const Cluster<AdvancedBully>& cluster) {
+    if (!group.elects || !traitors_.empty() || !announces_) return;
+    for (const ElectionMember& member : group.members) {
+      const AdvancedBully& machine = *cluster.machines[member.node.value() - 1];
+      if (!machine.lacks_values() || resources_.is_full(member.node)) continue;
+      return rules_.violations().push_back(
+          {"recovery", member_name(member.node) + " has not finished copying the guarded values",
+           member.node, now});
+    }
+  }
+  // No write is owed while a traitor leads, or while the lasting faults may leave the current
+  // voters without a quorum.
+  void judge_progress(Instant now, const AdvancedBully& machine) {
+    const Roster& roster = lists_.roster();
+    if (lists_.has_rosters() && std::exchange(counted_, roster.number) != roster.number)
+      has_quorum_ =
+          keeps_quorum(roster.voters) && (!roster.is_joint() || keeps_quorum(roster.outgoing));
+    if (!has_quorum_ ||
+        (traitors_.contains(machine.leader()) && !traitors_.contains(machine.self())))
+      progress_.postpone(now);
+    progress_.judge(now, rules_.violations());
+  }
+  [[nodiscard]] bool keeps_quorum(const Seats& seats) const {
+    const Electorate list = electorate(table_for(promised_, seats), {});
+    const Roster alone{lists_.roster().number, seats, {}, {}};
+    std::vector<std::uint64_t> weights;
+    for (const auto& [node, weight] : list.weights) {
+      if (lists_.has_vote(node, alone)) weights.push_back(weight);
+    }
+    return weight_without(std::move(weights), progress_.lost()) >= list.threshold;
   }
   static bool is_asked_to_hand_over(const Event<advanced_bully::Alphabet>& event) {
     const auto* received = std::get_if<Received<advanced_bully::Message>>(&event);
@@ -271,11 +314,16 @@ class ElectionWatch {
   AdvancedBullyDeeds deeds_;
   AdvancedBullyChanges lists_;
   LeaseWatch leases_;
+  GuardedValueRules values_;
   ProgressRule progress_;
   ResourceRules resources_;
   quorum::Table promised_;
   Instant told_;  // by the clock of the node that takes a step
   Duration hand_over_;
+  bool announces_;
+  std::set<NodeId> traitors_;
+  std::optional<RosterNumber> counted_;  // the roster to which has_quorum_ applies
+  bool has_quorum_ = true;
   std::vector<Seen> seen_;
   NodeId last_;
   Instant since_;

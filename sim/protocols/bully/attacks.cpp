@@ -33,6 +33,9 @@ void draw_bully_settings(Sketch& sketch) {
   if (!dice.one_in(4)) network["wire"] = false;
   sketch.scenario["network"] = network;
   draw_noise(sketch, sketch.owes ? room / 2 : silence * 4);
+  if (Json& noise = sketch.scenario["network"];
+      noise.contains("duplicate") && !noise.contains("ordering") && dice.one_in(2))
+    noise["duplicate_by"] = dice.span(heartbeat, silence * 4);
 }
 
 // A process without a log has no disk to suffer. Left out besides: every traitor, since one that is
@@ -57,11 +60,11 @@ std::optional<Duration> owes_bully(const Scenario& scenario, const Harms& harms)
   const bool quick = message * 2 < bully.answer_timeout &&
                      bully.answer_timeout + message * 2 < bully.coordinator_timeout &&
                      bully.heartbeat + message * 2 < bully.heartbeat_timeout;
-  // What was said long ago and is heard again counts as said now.
-  const bool late_copies = scenario.network.duplicate_by > Duration(0);
-  if (!quick || late_copies || harms.one_way) return std::nullopt;
+  // The published algorithm takes silence for a crash, so it cannot cope with one-way cuts.
+  if (!quick || harms.one_way) return std::nullopt;
+  // A late copy counts as a new message, and can start an election whose messages are copied too.
   return (bully.heartbeat_timeout + bully.answer_timeout + bully.coordinator_timeout) * 2 +
-         message * 10 + harms.late;
+         message * 10 + harms.late + scenario.network.duplicate_by * (2 * scenario.nodes);
 }
 
 }  // namespace

@@ -27,7 +27,7 @@ std::string digest_of_first(const char* protocol, std::uint64_t count) {
 
 TEST_CASE("a seed gives the same scenario in every build") {
   CHECK(digest_of_first("raft", 200) == "8b98fa4f90ab2e8e");
-  CHECK(digest_of_first("bully", 200) == "f3eaa2dfede72b2d");
+  CHECK(digest_of_first("bully", 200) == "a3194f7144770883");
 }
 
 TEST_CASE("every drawn scenario is one; with a budget it owes progress in the time it claims") {

@@ -54,9 +54,9 @@ Folded fold(const std::string& protocol) {
 TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
   const std::map<std::string, Folded> expected{
       {"raft", {"8b98fa4f90ab2e8e", "33e0a3ecf97b9645", "406cec4086965185", "72e990976f73b08a"}},
-      {"bully", {"f3eaa2dfede72b2d", "0a5b58956c83303c", "2585aefaa0cbb6d8", "b66704a599aed6c0"}},
+      {"bully", {"a3194f7144770883", "872cf683aaa16dc9", "194bc85f09be29a4", "b7efbe2f04c1f548"}},
       {"advanced_bully",
-       {"bf30a7d9e304144a", "390b018423a33b44", "0c6b4babf989bc7e", "9992c98649fa50d3"}},
+       {"fa2ec2193db569e1", "52f6a98a2d254a38", "901ddbf1b7b88abd", "02b17cb6966f74b1"}},
       {"lamport", {"51596cbeb288c722", "cc1e8eebd819d6d3", "c2316196353a5327", "d620ea8360fc2589"}},
       {"flood", {"94e0f6a0a1063cc3", "41e256e05bdae521", "a7daccd2e0a2fdfd", "6d8bda334053029f"}},
   };
