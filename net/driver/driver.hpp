@@ -66,6 +66,7 @@ class Driver {
 
   void start(std::vector<typename A::Record> records) {
     step(Started<typename A::Record>{std::move(records)});
+    effects_ = Effects<A>();  // a start may have an effect for each record
   }
   template <class Message = typename A::Message>
   void receive(NodeId from, Message&& message) {

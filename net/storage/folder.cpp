@@ -75,23 +75,6 @@ void create_first(Files& files, const StorageOptions& options, Opened& opened) {
   opened.used = {{1, 1, header.size}};
 }
 
-// What a node needs to start on a record: as it is found and as the machine keeps it, each in an
-// envelope of about so many bytes.
-std::uint64_t memory_for(const Record& record) {
-  constexpr std::uint64_t copies = 2, envelope = 100;
-  return copies * (record.bytes.size() + envelope);
-}
-
-// A node that read on would be killed, and killed again at each further start.
-void refuse_too_large(const StorageOptions& options, std::uint64_t needed) {
-  if (needed <= options.memory_bytes) return;
-  const auto mebibytes = [](std::uint64_t bytes) { return std::to_string(bytes >> 20) + " MiB"; };
-  throw LogTooLarge(options.folder + ": loading this log needs " + mebibytes(needed) +
-                    " of memory, but the limit is " + mebibytes(options.memory_bytes) +
-                    ": give the machine or the service's limit (MemoryMax=) more, then start the " +
-                    "node again");
-}
-
 void refuse_foreign(const StorageOptions& options, const Header& log) {
   if (log.cluster == options.cluster && log.node == options.node.value()) return;
   throw LogForeign(options.folder + ": the log of node " + std::to_string(log.node) +
@@ -181,7 +164,8 @@ void replace_file(Files& files, const std::string& folder, const std::string& na
   files.sync_folder(folder);
 }
 
-Opened open_folder(Files& files, const StorageOptions& options, Log& log) {
+Opened open_folder(Files& files, const StorageOptions& options, Log& log,
+                   const LogStore::Found& sink) {
   Opened opened;
   const std::string& folder = options.folder;
   files.make_folder(folder);
@@ -210,8 +194,9 @@ Opened open_folder(Files& files, const StorageOptions& options, Log& log) {
     return file->read(0, file->size());
   };
   std::uint64_t needed = 0;
-  const Scan found = scan(folder, names, load, [&](const Place&, const Record& record) {
-    needed += memory_for(record);
+  const Scan found = scan(folder, names, load, [&](const Place& place, const Record& record) {
+    if (sink) return sink(place.format, record.number, record.bytes);
+    needed += memory_to_load(1, record.bytes.size());
     if (needed <= options.memory_bytes)
       opened.records.emplace_back(record.bytes);
     else
@@ -222,7 +207,7 @@ Opened open_folder(Files& files, const StorageOptions& options, Log& log) {
     throw LogDamaged(folder + "/" + segment_name(1) +
                      ": it is missing, and this log needs all of its segments: restore the data "
                      "directory, or leave this node stopped while the other members keep serving");
-  refuse_too_large(options, needed);
+  require_memory(folder + ": loading this log", needed, options.memory_bytes);
   for (const Torn& torn : found.ignored)
     warn(log, folder, "ignoring bytes after the last log record", torn);
   if (found.torn) warn(log, folder, "truncating a torn write at the end of the log", *found.torn);

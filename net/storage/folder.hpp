@@ -29,7 +29,8 @@ struct Opened {
 };
 
 // Throws StorageFailed and FileError.
-[[nodiscard]] Opened open_folder(Files& files, const StorageOptions& options, Log& log);
+[[nodiscard]] Opened open_folder(Files& files, const StorageOptions& options, Log& log,
+                                 const LogStore::Found& sink = nullptr);
 
 // Says whether the next step is to be a small one.
 using Pause = std::function<bool(std::uint64_t bytes_made)>;

@@ -28,68 +28,74 @@ std::optional<Tagged> read_tagged(std::uint32_t format, std::uint64_t number,
   return record;
 }
 
-SortedRecords::SortedRecords(std::string folder, std::vector<std::string> records,
-                             std::uint64_t first, std::uint64_t format_2_from)
-    : folder_(std::move(folder)) {
-  const auto read = [&](std::size_t place) {
-    const std::uint64_t number = first + place;
-    const auto record =
-        read_tagged(format_2_from != 0 && format_2_from <= number ? 2 : 1, number, records[place]);
-    if (!record) damaged("record " + std::to_string(number) + " has no state machine ID");
-    return *record;
-  };
+void RecordIndex::add(std::uint32_t format, std::uint64_t number, std::string_view bytes) {
+  const auto read = read_tagged(format, number, bytes);
+  if (!read) untagged_ = number;
+  const Tagged record = read.value_or(Tagged{});
+  found_.push_back(
+      {record.number, static_cast<std::uint32_t>(record_size(bytes.size())), record.machine});
+  if (record.machine != log_itself || record.bytes.empty()) return;
+  needed_number_ = number;
+  needed_bytes_ = record.bytes;
+}
+
+Needed RecordIndex::finish(std::uint64_t end, std::uint64_t format_2_from) {
+  if (untagged_ != 0) damaged("record " + std::to_string(untagged_) + " has no state machine ID");
+  std::uint64_t first = end - found_.size();
   // Of format 1 only the machine can tell whether its first records may be gone.
   needed_.tail = needed_.first[first_machine] = format_2_from == first ? 1 : first;
-  for (std::size_t place = records.size(); place-- > 0;) {
-    const Tagged record = read(place);
-    if (record.machine != log_itself || record.bytes.empty()) continue;
-    if (!wire::decode_into(record.bytes, needed_))
-      damaged("record " + std::to_string(first + place) + " cannot be decoded by this version");
-    break;
-  }
+  if (needed_number_ != 0 && !wire::decode_into(needed_bytes_, needed_))
+    damaged("record " + std::to_string(needed_number_) + " cannot be decoded by this version");
   if (needed_.tail < first) damaged("the first segments of the log are missing");
-  for (std::size_t place = 0; place < records.size(); ++place) {
-    std::string& bytes = records[place];
-    if (first + place < needed_.tail) {
-      skipped_ += record_size(bytes.size());
-      continue;
-    }
-    const Tagged record = read(place);
-    frames_.push_back({first + place, record_size(bytes.size()), record.machine, record.number});
-    if (record.number < first_of(record.machine)) continue;
-    bytes.erase(0, bytes.size() - record.bytes.size());
-    records_[record.machine].emplace_back(record.number, std::move(bytes));
+  for (; first < needed_.tail && !found_.empty(); ++first, found_.pop_front())
+    skipped_ += found_.front().bytes;
+  return needed_;
+}
+
+void RecordIndex::find_runs(const std::function<void(const Frame&)>& each) {
+  constexpr std::uint64_t longest_run = std::uint64_t{256} * 1024;
+  std::uint64_t end = skipped_;
+  for (std::uint64_t number = needed_.tail; !found_.empty(); ++number, found_.pop_front()) {
+    const auto [own, bytes, machine] = found_.front();
+    const std::uint64_t position = std::exchange(end, end + bytes);
+    each({number, bytes, machine, own});
+    if (own < first_of(machine)) continue;
+    std::vector<Run>& runs = runs_[machine];
+    if (runs.empty() || runs.back().own_end != own || end - runs.back().position > longest_run)
+      runs.push_back({.own_first = own, .first = number, .position = position});
+    Run& run = runs.back();
+    run.own_end = own + 1;
+    run.end = number + 1;
+    run.bytes = end - run.position;
+    run.own_bytes += bytes;
   }
 }
 
-std::uint64_t SortedRecords::first_of(MachineId machine) const {
+std::uint64_t RecordIndex::first_of(MachineId machine) const {
   const std::uint64_t* const first = needed_.first.find(machine);
   return first == nullptr ? 1 : *first;
 }
 
-std::vector<std::string> SortedRecords::take(MachineId machine, std::vector<std::string> earlier) {
-  const std::uint64_t first = first_of(machine);
-  std::vector<std::string> all = std::move(earlier);
-  all.erase(all.begin(), all.begin() + static_cast<std::ptrdiff_t>(
-                                           std::min<std::uint64_t>(first - 1, all.size())));
-  auto found = std::exchange(records_[machine], {});
-  const auto by_number = [](const auto& a, const auto& b) { return a.first < b.first; };
-  if (!std::is_sorted(found.begin(), found.end(), by_number))
-    std::sort(found.begin(), found.end(), by_number);
-  std::uint64_t previous = 0;
-  for (auto& [number, bytes] : found) {
-    if (std::exchange(previous, number) == number) continue;  // a crash came while it was copied
-    if (number != first + all.size())
-      damaged("machine " + std::to_string(machine) + " has its record " + std::to_string(number) +
-              " where " + std::to_string(first + all.size()) +
+std::vector<RecordIndex::Run> RecordIndex::take(MachineId machine, std::uint64_t next) {
+  std::vector<Run> found = std::exchange(runs_[machine], {});
+  std::sort(found.begin(), found.end(),
+            [](const Run& a, const Run& b) { return a.own_first < b.own_first; });
+  std::vector<Run> runs;
+  for (Run& run : found) {
+    // Runs overlap if a crash came while records were copied.
+    if (runs.empty() ? run.own_first != next : run.own_first > next)
+      damaged("machine " + std::to_string(machine) + " has its record " +
+              std::to_string(run.own_first) + " where " + std::to_string(next) +
               " was expected, so segments in this directory or a subdirectory are missing or "
               "belong to another node");
-    all.push_back(std::move(bytes));
+    if (run.own_end <= next) continue;
+    run.own_first = std::exchange(next, run.own_end);
+    runs.push_back(run);
   }
-  return all;
+  return runs;
 }
 
-void SortedRecords::damaged(const std::string& what) const {
+void RecordIndex::damaged(const std::string& what) const {
   throw LogDamaged(folder_ + ": " + what +
                    ": restore the data directory, or start this node with an empty one so that it "
                    "copies the data from the other members");

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -40,36 +42,56 @@ struct Needed {
   }
 };
 
-// The records of a log, machine by machine. Throws LogDamaged, which names `folder`.
-class SortedRecords {
+// Where the records of each machine lie in a log. It holds none of their contents, so a log may be
+// larger than the memory. Throws LogDamaged, which names `folder`.
+class RecordIndex {
  public:
-  // Of each from the tail on, in the order of the log: its number there, and its frame's size.
+  // A record's number in the log, and the size of its frame.
   struct Frame {
     std::uint64_t number = 0, bytes = 0;
     MachineId machine = log_itself;
     std::uint64_t own_number = 0;
   };
+  // A part of the log in which one machine's records are consecutive. Others may lie between them.
+  struct Run {
+    std::uint64_t own_first = 0, own_end = 0;
+    std::uint64_t first = 0, end = 0;       // numbers in the log
+    std::uint64_t position = 0, bytes = 0;  // as LogStore::read() takes them
+    std::uint64_t own_bytes = 0;            // of the machine's frames
+  };
 
-  // `first`: the number of the first of `records`; `format_2_from`: 0 where none is of that.
-  SortedRecords(std::string folder, std::vector<std::string> records, std::uint64_t first,
-                std::uint64_t format_2_from);
+  explicit RecordIndex(std::string folder) : folder_(std::move(folder)) {}
 
-  [[nodiscard]] const Needed& needed() const { return needed_; }
+  // Call these in this order: add() for each record of the log, then the other two once.
+  void add(std::uint32_t format, std::uint64_t number, std::string_view bytes);
+  // `end`: the number of the next record. `format_2_from`: 0 in a log of format 1.
+  Needed finish(std::uint64_t end, std::uint64_t format_2_from);
+  // Passes on each frame from the tail on.
+  void find_runs(const std::function<void(const Frame&)>& each);
+
   [[nodiscard]] std::uint64_t bytes_before_tail() const { return skipped_; }
-  [[nodiscard]] const std::vector<Frame>& frames() const { return frames_; }
   [[nodiscard]] std::uint64_t first_of(MachineId machine) const;
-  // From that one on, each once and in order; once. `earlier`: those from 1 on that lie elsewhere.
-  [[nodiscard]] std::vector<std::string> take(MachineId machine,
-                                              std::vector<std::string> earlier = {});
+  // The runs with each of the machine's records from `next` on, once and in order; moved out. A run
+  // may begin with copies of records before its `own_first`.
+  [[nodiscard]] std::vector<Run> take(MachineId machine, std::uint64_t next);
 
  private:
+  struct Found {
+    std::uint64_t own_number = 0;
+    std::uint32_t bytes = 0;
+    MachineId machine = log_itself;
+  };
+
   [[noreturn]] void damaged(const std::string& what) const;
 
   std::string folder_;
+  std::deque<Found> found_;
+  std::uint64_t untagged_ = 0;  // the number of a record that names no machine
+  std::uint64_t needed_number_ = 0;
+  std::string needed_bytes_;
   Needed needed_;
   std::uint64_t skipped_ = 0;
-  std::vector<Frame> frames_;
-  std::map<MachineId, std::vector<std::pair<std::uint64_t, std::string>>> records_;
+  std::map<MachineId, std::vector<Run>> runs_;
 };
 
 }  // namespace lockstep::net::storage

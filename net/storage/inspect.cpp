@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <system_error>
 #include <vector>
 
@@ -111,12 +112,20 @@ Contents contents(const std::string& folder, MachineId machine) {
     throw StorageFailed(folder + ": there is no such folder");
   const std::vector<std::string> names = segments_in(folder);
   if (names.empty()) throw StorageFailed(folder + ": no log segment in this directory");
-  const Scan all = scan(folder, names, load, [&](const Place&, const Record& record) {
-    found.records.emplace_back(record.bytes);
+  RecordIndex index(folder);
+  std::map<std::uint64_t, std::string> own;
+  const Scan all = scan(folder, names, load, [&](const Place& place, const Record& record) {
+    index.add(place.format, record.number, record.bytes);
+    const auto tagged = read_tagged(place.format, record.number, record.bytes);
+    if (tagged && tagged->machine == machine) own[tagged->number] = tagged->bytes;
   });
   found.log = all.log;
-  found.records = SortedRecords(folder, std::move(found.records), all.log.first, all.format_2_from)
-                      .take(machine);
+  index.finish(all.next_number, all.format_2_from);
+  index.find_runs([](const RecordIndex::Frame&) {});
+  for (const RecordIndex::Run& run : index.take(machine, index.first_of(machine))) {
+    for (std::uint64_t number = run.own_first; number < run.own_end; ++number)
+      found.records.push_back(std::move(own.at(number)));
+  }
   return found;
 }
 

@@ -55,11 +55,11 @@ std::string advice(const FileError& error) {
 
 class LogStore::Impl {
  public:
-  Impl(Files& files, StorageOptions options, Log& log)
+  Impl(Files& files, StorageOptions options, Log& log, const Found& found)
       : files_(files), options_(std::move(options)), operator_(log) {
     auto opened = [&] {
       try {
-        return storage::open_folder(files_, options_, log);
+        return storage::open_folder(files_, options_, log, found);
       } catch (const FileError& error) {
         throw StorageFailed(advice(error));
       }
@@ -461,8 +461,19 @@ class LogStore::Impl {
   Shared shared_;
 };
 
-LogStore::LogStore(Files& files, StorageOptions options, Log& log)
-    : impl_(std::make_unique<Impl>(files, std::move(options), log)) {}
+// A node that read on would be killed, and killed again at each further start.
+void require_memory(const std::string& what, std::uint64_t needed, std::uint64_t available,
+                    const std::string& advice) {
+  if (needed <= available) return;
+  const auto mebibytes = [](std::uint64_t bytes) { return std::to_string(bytes >> 20) + " MiB"; };
+  throw LogTooLarge(what + " needs " + mebibytes(needed) + " of memory, but the limit is " +
+                    mebibytes(available) + ": " + (advice.empty() ? "" : advice + ", or ") +
+                    "give the machine or the service's limit (MemoryMax=) more, then start the " +
+                    "node again");
+}
+
+LogStore::LogStore(Files& files, StorageOptions options, Log& log, const Found& found)
+    : impl_(std::make_unique<Impl>(files, std::move(options), log, found)) {}
 LogStore::~LogStore() = default;
 
 std::vector<std::string> LogStore::take_recovered() { return impl_->take_recovered(); }

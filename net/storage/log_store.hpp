@@ -30,7 +30,7 @@ namespace lockstep::net {
 struct StorageFailed : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
-// Four that only the constructor throws. Another process has the folder; what it holds cannot be
+// Four that are only thrown at a start. Another process has the folder; what it holds cannot be
 // trusted, and where; it belongs to another cluster, node or version; it holds more than fits into
 // memory.
 struct LogLocked : StorageFailed {
@@ -58,6 +58,14 @@ struct StorageOptions {
   std::uint64_t memory_bytes = UINT64_MAX;  // there are, for what is found and who starts on it
 };
 
+// Throws LogTooLarge if a start needs more memory than there is. `advice`: another way out.
+void require_memory(const std::string& what, std::uint64_t needed, std::uint64_t available,
+                    const std::string& advice = {});
+// What a start needs for so many records of this total size: as read, and as a machine keeps them.
+[[nodiscard]] constexpr std::uint64_t memory_to_load(std::uint64_t records, std::uint64_t bytes) {
+  return 2 * (bytes + 100 * records);
+}
+
 class LogStore {
  public:
   // A run of records that go down with one sync.
@@ -66,8 +74,10 @@ class LogStore {
     std::uint64_t last = 0;  // number of its last record
   };
 
-  // Opens or creates. Throws StorageFailed.
-  LogStore(Files& files, StorageOptions options, Log& log);
+  using Found = std::function<void(std::uint32_t format, std::uint64_t number, std::string_view)>;
+
+  // Opens or creates. With `found`, the records go there and are not kept. Throws StorageFailed.
+  LogStore(Files& files, StorageOptions options, Log& log, const Found& found = nullptr);
   ~LogStore();
   LogStore(const LogStore&) = delete;
   LogStore& operator=(const LogStore&) = delete;

@@ -14,12 +14,6 @@ StorageOptions releasing(StorageOptions options) {
   return options;
 }
 
-storage::SortedRecords sorted_records(const std::string& folder, LogStore& store) {
-  std::vector<std::string> records = store.take_recovered();
-  const std::uint64_t first = store.earlier_records() - records.size() + 1;
-  return {folder, std::move(records), first, store.format_2_from()};
-}
-
 // Copying one delays a sync by a millisecond or so.
 std::uint64_t stretch_bytes(const StorageOptions& options) {
   return std::min(options.segment_bytes / 16, std::uint64_t{256} * 1024);
@@ -53,12 +47,12 @@ SharedLog::SharedLog(Files& files, StorageOptions options, Log& log)
     : files_(files),
       log_(log),
       options_(releasing(std::move(options))),
-      store_(files, options_, log),
-      found_(sorted_records(options_.folder, store_)),
-      needed_(found_->needed()),
+      found_(options_.folder),
+      store_(files, options_, log, std::bind_front(&storage::RecordIndex::add, &*found_)),
+      needed_(found_->finish(store_.earlier_records() + 1, store_.format_2_from())),
       usage_(stretch_bytes(options_), found_->bytes_before_tail()),
       format_2_(store_.format_2_from() != 0) {
-  for (const auto& frame : found_->frames()) usage_.add(frame);
+  found_->find_runs([this](const auto& frame) { usage_.add(frame); });
   store_.release_number(needed_.tail);
   plan();
 }
@@ -69,11 +63,10 @@ MachineLog& SharedLog::open(storage::MachineId machine, StorageOptions own) {
   if (machine != storage::first_machine &&
       !segments_below(files_, part.own_options_.folder).empty())
     part.open_own();
-  part.recovered_ =
-      found_->take(machine, part.own_ ? part.own_->take_recovered() : std::vector<std::string>());
   part.first_ = needed_.first[machine] = found_->first_of(machine);
-  part.before_ = part.first_ + part.recovered_.size() - 1;
-  for (const std::string& record : part.recovered_) part.bytes_ += record.size();
+  const std::uint64_t next = std::max(part.first_, part.own_records_ + 1);
+  part.runs_ = found_->take(machine, next);
+  part.before_ = (part.runs_.empty() ? next : part.runs_.back().own_end) - 1;
   needed_due_ = needed_due_ || (format_2_ && part.own_ && part.own_records_ < part.first_);
   return part;
 }
@@ -190,24 +183,31 @@ void SharedLog::written(const Batch& batch) {
   if (needed_.tail < plan_.end) move_tail();
 }
 
+storage::Tagged SharedLog::take_frame(const LogStore& store, std::string_view& frames,
+                                      std::uint64_t number) const {
+  const auto read = wire::read_log_record(frames);
+  const auto* const frame = std::get_if<wire::LogFrame>(&read);
+  const bool is_tagged = store.format_2_from() != 0 && store.format_2_from() <= number;
+  const auto record = frame == nullptr || frame->record.number != number
+                          ? std::nullopt
+                          : storage::read_tagged(is_tagged ? 2 : 1, number, frame->record.bytes);
+  if (!record)
+    throw LogDamaged(options_.folder + ": record " + std::to_string(number) +
+                     " is corrupt; run lockstepctl wal verify to locate the damage. Replace the "
+                     "disk, and start this node with an empty data directory");
+  frames.remove_prefix(frame->size);
+  return *record;
+}
+
 void SharedLog::copy_forward(const Batch& batch) {
   for (std::string_view rest = *batch.frames; needed_.tail < batch.end; ++needed_.tail) {
-    const auto read = wire::read_log_record(rest);
-    const auto* const frame = std::get_if<wire::LogFrame>(&read);
-    const auto record = frame == nullptr || frame->record.number != needed_.tail
-                            ? std::nullopt
-                            : storage::read_tagged(needed_.tail < store_.format_2_from() ? 1 : 2,
-                                                   needed_.tail, frame->record.bytes);
-    if (!record)
-      throw LogDamaged(options_.folder + ": record " + std::to_string(needed_.tail) +
-                       " is corrupt; run lockstepctl wal verify to locate the damage. Replace the "
-                       "disk, and start this node with an empty data directory");
-    const std::uint64_t* const first = needed_.first.find(record->machine);
-    if (record->number >= (first == nullptr ? 1 : *first)) {
-      append(*record);
-      plan_.copied_bytes -= std::min<std::uint64_t>(plan_.copied_bytes, frame->size);
+    const std::size_t before = rest.size();
+    const storage::Tagged record = take_frame(store_, rest, needed_.tail);
+    const std::uint64_t* const first = needed_.first.find(record.machine);
+    if (record.number >= (first == nullptr ? 1 : *first)) {
+      append(record);
+      plan_.copied_bytes -= std::min<std::uint64_t>(plan_.copied_bytes, before - rest.size());
     }
-    rest.remove_prefix(frame->size);
   }
   while (!usage_.stretches().empty() && usage_.stretches().front().end <= batch.end) usage_.pop();
   needed_due_ = true;

@@ -15,6 +15,7 @@
 #include <atomic>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -36,8 +37,13 @@ class MachineLog {
   MachineLog(SharedLog& log, storage::MachineId id, StorageOptions own)
       : log_(log), id_(id), own_options_(std::move(own)) {}
 
-  // What was durable and not released when it was opened, oldest first; moved out.
-  [[nodiscard]] std::vector<std::string> take_recovered() { return std::exchange(recovered_, {}); }
+  // The recovered records are those that were durable and not released when the log was opened.
+  // These two read them from the disk, oldest first, and throw StorageFailed. Call them before the
+  // log's first prepare(). Only the second loads them all, and throws LogTooLarge.
+  void read_recovered(const std::function<void(std::string_view)>& each) const;
+  [[nodiscard]] std::vector<std::string> take_recovered();
+  [[nodiscard]] std::uint64_t recovered_count() const { return before_ + 1 - first_; }
+  [[nodiscard]] std::uint64_t recovered_bytes() const;  // at most
   [[nodiscard]] bool begins_late() const { return first_ > 1; }
 
   std::uint64_t append(std::string_view record);  // throws StorageFailed
@@ -52,17 +58,18 @@ class MachineLog {
   [[nodiscard]] bool has_room() const;
   [[nodiscard]] bool is_full() const;
   [[nodiscard]] std::uint64_t bytes_on_disk() const;
-  // Of the records that were recovered and appended.
+  // Of the records that were taken and appended.
   [[nodiscard]] std::uint64_t bytes_so_far() const { return bytes_; }
 
  private:
   friend class SharedLog;
   void open_own();
+  [[nodiscard]] std::string read(LogStore& store, const storage::RecordIndex::Run& run) const;
 
   SharedLog& log_;
   const storage::MachineId id_;
   const StorageOptions own_options_;
-  std::vector<std::string> recovered_;
+  std::vector<storage::RecordIndex::Run> runs_, own_runs_;  // of the recovered records
   std::uint64_t first_ = 1, before_ = 0;  // numbers of the first and the last of those
   std::uint64_t appended_ = 0, durable_ = 0, bytes_ = 0;
 
@@ -87,7 +94,7 @@ class SharedLog {
   SharedLog(Files& files, StorageOptions options, Log& log);
 
   // Each once, before the first take() and prepare(). `own`: of its log of format 1. The records of
-  // a machine that is not opened are kept.
+  // a machine that is not opened stay on the disk, and take no memory.
   MachineLog& open(storage::MachineId machine = storage::first_machine, StorageOptions own = {});
   [[nodiscard]] const LogStore& segments() const { return store_; }
 
@@ -119,14 +126,17 @@ class SharedLog {
   void release(MachineLog& machine, std::uint64_t first);
   void plan();
   void move_tail();
+  // Removes the first of these frames, which has this number in `store`. Throws LogDamaged.
+  storage::Tagged take_frame(const LogStore& store, std::string_view& frames,
+                             std::uint64_t number) const;
   void copy_forward(const Batch& batch);
   [[nodiscard]] bool copies() const;
 
   Files& files_;
   Log& log_;
   const StorageOptions options_;
+  std::optional<storage::RecordIndex> found_;  // until the first take()
   LogStore store_;
-  std::optional<storage::SortedRecords> found_;  // until the first take()
   storage::Needed needed_;
   storage::Usage usage_;
   std::deque<MachineLog> machines_;

@@ -86,6 +86,30 @@ TEST_CASE("a machine's log of format 1 is its beginning, until it is released") 
   }
 }
 
+TEST_CASE("only the records that a machine takes at once must fit into memory") {
+  FaultyFiles files;
+  const Records many = some_records(200);
+  {
+    Shared shared(files);
+    shared.log.begin_format_2();
+    for (const std::string& record : many) shared.of[1]->append(record);
+    shared.of[2]->append("few");
+    shared.churn(100);
+  }
+  const auto limited = [](StorageOptions options) {
+    options.memory_bytes = 1000;
+    return options;
+  };
+  Warnings warnings;
+  SharedLog log(files, limited(small_log(shared_segment)), warnings);
+  CHECK(log.open(3, limited(guest_log(3))).take_recovered() == Records{"few"});
+  MachineLog& large = log.open(2, limited(guest_log(2)));
+  CHECK_THROWS_AS((void)large.take_recovered(), LogTooLarge);
+  Records read;
+  large.read_recovered([&](std::string_view record) { read.emplace_back(record); });
+  CHECK(read == many);
+}
+
 TEST_CASE("what a quiet machine needs is copied forward, and the log stays within twice that") {
   for (const std::size_t count : {1U, 200U}) {
     FaultyFiles files;

@@ -14,7 +14,7 @@ std::uint64_t Usage::Stretch::needed_bytes(const Firsts& firsts) const {
   return sum;
 }
 
-void Usage::add(const SortedRecords::Frame& frame) {
+void Usage::add(const RecordIndex::Frame& frame) {
   if (std::exchange(closed_, false) || stretches_.empty() ||
       stretches_.back().bytes >= stretch_bytes_)
     stretches_.push_back({frame.number, frame.number, position_, 0, {}});

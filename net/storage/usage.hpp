@@ -27,9 +27,9 @@ class Usage {
   Usage(std::uint64_t stretch_bytes, std::uint64_t position)
       : stretch_bytes_(stretch_bytes), position_(position) {}
 
-  void add(const SortedRecords::Frame& frame);  // the next one
-  void close() { closed_ = true; }              // the next one begins a stretch
-  void pop();                                   // the oldest stretch
+  void add(const RecordIndex::Frame& frame);  // the next one
+  void close() { closed_ = true; }            // the next one begins a stretch
+  void pop();                                 // the oldest stretch
   [[nodiscard]] const std::deque<Stretch>& stretches() const { return stretches_; }
   [[nodiscard]] std::uint64_t bytes_of(MachineId machine) const;
   [[nodiscard]] std::uint64_t bytes_beside(MachineId machine) const;  // of all other machines

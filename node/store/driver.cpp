@@ -10,10 +10,11 @@
 #include "core/raft/recovery.hpp"
 #include "core/wire/codec.hpp"
 #include "net/true_random.hpp"
-#include "node/services/records.hpp"
 #include "node/store/disk_room.hpp"
 #include "node/store/driver_memory.hpp"
+#include "node/store/raft_records.hpp"
 #include "node/store/store_journal.hpp"
+#include "node/system/free_memory.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -31,7 +32,7 @@ constexpr auto between_looks = std::chrono::milliseconds(50);
 constexpr auto at_one_address = std::chrono::seconds(3);
 
 std::vector<raft::Record> records_of(net::MachineLog& store) {
-  auto records = decode_records<raft::Record>(store.take_recovered());
+  auto records = load_store_records(store, free_memory());
   const raft::Recovered found = raft::recover(records);
   if (!found.flaw.empty()) throw net::LogDamaged("the log is not a valid Raft log: " + found.flaw);
   if (store.begins_late() && found.snapshot.index == raft::LogIndex())
@@ -316,10 +317,12 @@ void StoreDriver::look_at_disk() {
     disk_.set_short_of_room(is != Room::ample);
     report_disk(is != Room::ample);
   }
-  if (is != Room::none && disk.calls_for_snapshot())
-    driver_->request(
-        RequestId((std::uint64_t{config_.id.value()} << number_bits) | no_reply_wanted),
-        kv::TakeSnapshot{});
+  if (is != Room::none && disk.calls_for_snapshot()) take_snapshot();
+}
+
+void StoreDriver::take_snapshot() {
+  driver_->request(RequestId((std::uint64_t{config_.id.value()} << number_bits) | no_reply_wanted),
+                   kv::TakeSnapshot{});
 }
 
 void StoreDriver::lay_down() {

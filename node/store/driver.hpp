@@ -95,6 +95,7 @@ class StoreDriver final : public ServiceDriver<kv::Replica> {
   [[nodiscard]] bool is_shut_out() const;
   // Hands the leadership over, if this member leads and another one can.
   void lay_down();
+  void take_snapshot();
   // A fault: every write takes this much longer.
   void delay_disk(Duration by) {
     disk_delay_ = by;

@@ -11,6 +11,7 @@
 #include "net/true_random.hpp"
 #include "node/services/records.hpp"
 #include "node/services/store_options.hpp"
+#include "node/store/raft_records.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -47,7 +48,7 @@ GroupsService::GroupsService(const Setting& node, Carry carry, std::function<voi
                     std::move(carry)),
       node_(node),
       works_(std::move(works)),
-      recovered_(decode_records<groups::Record>(store_.take_recovered())),
+      recovered_(load_group_records(store_, free_memory())),
       bulk_alarm_(node.io, [this](TimerEpoch /*any*/) { persist({}); }) {
   if (const std::string flaw = groups::flaw_in(recovered_); !flaw.empty())
     throw net::LogDamaged("the log was not written by a node of a sharded cluster: " + flaw +

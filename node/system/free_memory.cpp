@@ -39,11 +39,17 @@ std::optional<std::uint64_t> left_in(const MemoryGroup& group, std::uint64_t swa
   return left + std::min(swap, rest(*most, used));
 }
 
-std::optional<std::uint64_t> left_of_process(const std::string& proc) {
+std::optional<std::uint64_t> limit_of_process(int resource) {
   rlimit limit{};
-  if (getrlimit(RLIMIT_AS, &limit) != 0 || limit.rlim_cur == RLIM_INFINITY) return std::nullopt;
-  const auto used = parse_count(text_of(proc + "/self/status"), "VmSize:\t");
-  return rest(limit.rlim_cur, used.value_or(0) * 1024);
+  if (getrlimit(resource, &limit) != 0 || limit.rlim_cur == RLIM_INFINITY) return std::nullopt;
+  return limit.rlim_cur;
+}
+
+std::optional<std::uint64_t> left_of_process(const std::string& proc, int resource,
+                                             const char* field) {
+  const auto limit = limit_of_process(resource);
+  if (!limit) return std::nullopt;
+  return rest(*limit, parse_count(text_of(proc + "/self/status"), field).value_or(0) * 1024);
 }
 
 }  // namespace
@@ -58,7 +64,8 @@ std::uint64_t free_memory(const std::string& proc, const std::string& groups) {
   if (const auto memory = parse_meminfo(machine)) at_most(memory->total - memory->used + swap);
   for (const MemoryGroup& group : memory_groups(proc + "/self/cgroup", groups))
     at_most(left_in(group, swap));
-  at_most(left_of_process(proc));
+  at_most(left_of_process(proc, RLIMIT_AS, "VmSize:\t"));
+  at_most(left_of_process(proc, RLIMIT_DATA, "VmData:\t"));
   return left;
 }
 
@@ -67,6 +74,8 @@ std::uint64_t whole_memory(const std::string& proc, const std::string& groups) {
   std::uint64_t whole = machine ? machine->total : UINT64_MAX;
   for (const MemoryGroup& group : memory_groups(proc + "/self/cgroup", groups))
     whole = std::min(whole, parse_bytes(text_of(group.limit)).value_or(whole));
+  for (const int resource : {RLIMIT_AS, RLIMIT_DATA})
+    whole = std::min(whole, limit_of_process(resource).value_or(whole));
   return whole;
 }
 

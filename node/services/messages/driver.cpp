@@ -6,16 +6,17 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/lamport/records.hpp"
+#include "node/system/free_memory.hpp"
 #include "node/system/wall_clock.hpp"
 
 namespace lockstep::node {
 namespace {
 
-std::vector<lamport::Record> records_of(net::MachineLog& store, std::uint32_t highest) {
-  auto records = decode_records<lamport::Record>(store.take_recovered());
+void check_messages(const std::vector<lamport::Record>& records, const net::MachineLog& store,
+                    std::uint32_t highest) {
   if (const std::string flaw = lamport::flaw_in(records); !flaw.empty())
     throw net::LogDamaged("the message log is invalid: " + flaw);
-  if (store.releases()) return records;  // the log names the members, and they change
+  if (store.releases()) return;  // the log names the members, and they change
   for (const lamport::Record& record : records) {
     const auto* entry = std::get_if<lamport::Entry>(&record);
     if (entry != nullptr && entry->stamp.node.value() > highest) {
@@ -25,7 +26,6 @@ std::vector<lamport::Record> records_of(net::MachineLog& store, std::uint32_t hi
                       entry->stamp.node.value(), highest));
     }
   }
-  return records;
 }
 
 lamport::Lamport machine_of(const Config& config, FolderId folder) {
@@ -42,10 +42,17 @@ MessagesDriver::MessagesDriver(net::asio::io_context& io, const Config& config, 
                     std::move(carry)),
       config_(config),
       log_(log),
-      recovered_(records_of(store, config.members.back().id.value())) {}
+      recovered_(recover_messages(store, config.messages.machine, free_memory())) {
+  check_messages(recovered_.records, store, config.members.back().id.value());
+}
 
 void MessagesDriver::start() {
-  begin(std::move(recovered_));
+  if (recovered_.dropped > 0) {
+    before_ = store_.append(encoded(recovered_.records.back()));
+    log_.warning("dropped messages beyond messages.keep_bytes that do not fit into memory",
+                 {{"messages", recovered_.dropped}});
+  }
+  begin(std::move(recovered_.records));
   started_ = true;
 }
 
@@ -98,7 +105,8 @@ void MessagesDriver::end_of_burst(Duration sync) {
     report_disk(full);
   deliver_deferred();
   log_obstacle();
-  store_.release_oldest(machine().obsolete());
+  if (store_.releases() && store_.durable() >= before_)
+    store_.release_oldest(recovered_.in_log(machine().obsolete()));
   if (machine().obsolete() == 0) return;
   const lamport::Entry* const oldest = machine().log().oldest();
   const lamport::Stamp kept = oldest != nullptr ? oldest->stamp : machine().log().highest();

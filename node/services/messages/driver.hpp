@@ -18,6 +18,7 @@
 #include "node/config/config.hpp"
 #include "node/services/driver.hpp"
 #include "node/services/messages/rate.hpp"
+#include "node/services/messages/recovery.hpp"
 #include "node/telemetry/timeline.hpp"
 
 namespace lockstep::node {
@@ -68,7 +69,7 @@ class MessagesDriver final : public ServiceDriver<lamport::Lamport> {
 
   const Config& config_;
   net::Log& log_;
-  std::vector<lamport::Record> recovered_;
+  RecoveredMessages recovered_;
   struct Deferred {
     NodeId from;
     lamport::Message message;

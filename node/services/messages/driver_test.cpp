@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "core/lamport/records.hpp"
 #include "core/wire/codec.hpp"
 
 namespace lockstep::node {
@@ -111,6 +112,53 @@ TEST_CASE("what was durable is shown from the start, and counts as nothing that 
   CHECK(host.counts().shown == 0);
   CHECK(watched == 0);
   CHECK_FALSE(host.shown_at(entry(7, 2, 2).stamp));
+}
+
+TEST_CASE("messages that do not fit into memory are dropped by their stamps at a start") {
+  Desk desk;
+  lamport::Config config;
+  config.keep_bytes = 1;
+  lamport::Summary summary;
+  summary.bound = lamport::LamportTime(100);
+  summary.roster.number = RosterNumber(1);
+  summary.roster.voters = {{NodeId(1), FolderId(7)}};
+  Entry last = entry(40, 3, 3);
+  const auto recover = [&] {
+    // Stream 3 was copied after stream 2. Four messages fit.
+    desk.write({summary, summary, entry(10, 2, 1), entry(20, 2, 2), entry(30, 2, 3), entry(5, 3, 1),
+                entry(25, 3, 2), last});
+    net::SharedLog store(net::real_files(), desk.options(), desk.log);
+    RecoveredMessages found = recover_messages(store.open(), config, 16 * (message_overhead + 4));
+    CHECK(lamport::flaw_in(found.records) == "");
+    summary = lamport::summary_in(found.records);
+    return std::pair(found, take_extension(summary, found.records, config.block));
+  };
+  SUBCASE("written by an earlier version") {
+    const auto [found, extension] = recover();
+    CHECK(found.dropped == 2);
+    CHECK(extension.horizon == entry(10, 2, 1).stamp);
+    CHECK(extension.agreement.interrupted);
+    CHECK(found.in_log(0) == 1);
+    CHECK(found.in_log(2) == 4);
+    CHECK(found.in_log(3) == 6);
+  }
+  SUBCASE("but not those within the retention limit") {
+    config.keep_bytes = 1000;
+    CHECK(recover().first.dropped == 0);
+  }
+  SUBCASE("but none after the committed ones") {
+    lamport::Agreement agreement;
+    agreement.committed.upto[NodeId(3)] = lamport::Number(1);
+    extend(summary, agreement, {});
+    const auto [found, extension] = recover();
+    CHECK(extension.horizon == entry(5, 3, 1).stamp);
+    CHECK(extension.agreement == agreement);
+  }
+  SUBCASE("and their repetitions stay hidden") {
+    config.mode = lamport::Mode::multicast;
+    last.origin = entry(10, 2, 1).origin;
+    CHECK(recover().second.agreement.committed.excludes(NodeId(3), last.number));
+  }
 }
 
 TEST_CASE("what arrives after one with a later stamp is remembered as that") {
