@@ -382,6 +382,8 @@ foreach(script backup election fencing file_network files groups guests members 
 endforeach()
 cluster_test(node.slow_link default node/slow_link_test.py)
 cluster_test(node.message_promises default node/message_promises_test.py)
+cluster_test(node.memory default node/memory_test.py)
+real_cluster_test(node.memory.ulimit default node/memory_test.py ulimit)
 cluster_test(node.downloads default node/downloads_test.py)
 cluster_test(node.reshape default node/reshape_test.py)
 cluster_test(node.forwarding default node/forwarding_test.py)

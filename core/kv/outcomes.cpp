@@ -18,7 +18,8 @@ std::string_view advice_on(Why why) {
       return "a value has at most 31 MiB, and so has all that a transaction reads; nothing was "
              "changed";
     case Why::store_full:
-      return "the store is at limits.store_bytes; delete keys, or raise it on every member";
+      return "the store is at limits.store_bytes, or the memory budget is full; delete keys, or "
+             "see lockstepctl status";
     case Why::over_quota: return "this token has used its bytes; delete keys that it wrote";
     case Why::too_old: return "the changes after that position are forgotten; load anew";
     case Why::name_taken:

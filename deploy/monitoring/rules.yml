@@ -82,6 +82,12 @@ groups:
         labels: {severity: critical}
         annotations: {summary: "The store at {{ $labels.instance }} is more than 95 % full."}
 
+      - alert: LockstepMemoryBudgetLow
+        expr: sum without (kind) (lockstep_memory_used_bytes) / lockstep_memory_budget_bytes > 0.8
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "The memory budget at {{ $labels.instance }} is more than 80 % full."}
+
       - alert: LockstepExcessiveStoreGrowth
         expr: predict_linear(lockstep_store_bytes[4h], 4 * 3600) > lockstep_store_capacity_bytes
         for: 10m

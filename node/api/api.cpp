@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <utility>
 
 #include "node/api/event_source.hpp"
@@ -14,7 +13,6 @@
 #include "node/services/files/service.hpp"
 #include "node/services/messages/service.hpp"
 #include "node/store/groups_service.hpp"
-#include "node/system/free_memory.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -56,13 +54,8 @@ net::HttpResponse options(const Route& route, bool front_end) {
   return response;
 }
 
-// A snapshot that comes in stands beside the store in memory, with a log behind it; on the disk
-// there are two snapshots and the log between them.
-std::uint64_t capacity_of(const Config& config) {
-  if (config.store_bytes != 0) return config.store_bytes;
-  std::error_code untold;
-  const auto disk = std::filesystem::space(config.data, untold).capacity;
-  return std::min(whole_memory() / 3, untold || disk == 0 ? UINT64_MAX : disk / 4);
+net::HttpResponse missing_service(ServiceId service) {
+  return refused(404, std::string(kind_of(service).missing));
 }
 
 net::HttpResponse wrong_method(const Route& route, const std::string& path) {
@@ -76,7 +69,8 @@ net::HttpResponse wrong_method(const Route& route, const std::string& path) {
 
 Api::Api(net::asio::io_context& io, const Config& config, StoreDriver& host, Gateway& gateway,
          Events& events, const net::LogStore& store, const ServiceRegistry& services,
-         const Leadership* leadership, Pause pause, FollowerReads& reads, SelectService select)
+         const Leadership* leadership, Pause pause, FollowerReads& reads, SelectService select,
+         net::Log& log)
     : config_(config),
       driver_(host),
       gateway_(gateway),
@@ -86,7 +80,8 @@ Api::Api(net::asio::io_context& io, const Config& config, StoreDriver& host, Gat
       leadership_(leadership),
       reads_(reads),
       select_service_(std::move(select)),
-      capacity_(capacity_of(config)),
+      memory_(
+          config, host, services, [this] { return authenticator_.is_closed(); }, log),
       watchers_(io, host.replica(), config.watches),
       critical_(leadership == nullptr ? nullptr : &services.find<ElectionService>()->election()),
       origin_policy_(config, look_up_with(io)),
@@ -96,7 +91,7 @@ Api::Api(net::asio::io_context& io, const Config& config, StoreDriver& host, Gat
       started_at_(std::chrono::system_clock::now()),
       ticker_(io),
       paused_batches_(std::make_shared<net::Turns>(io)),
-      health_(io, config, host, services, leadership),
+      health_(io, config, host, services, leadership, memory_),
       catch_up_(host, *services.find<GroupsService>()) {
   events_.watch([this](const EventLine& line) {
     if (watched()) send(R"({"event":)" + event_json(line) + "}");
@@ -140,8 +135,7 @@ void Api::hand_to(void (*handler)(Api&, Exchange&), Exchange& exchange) {
 template <class Hosted>
 void Api::hand_to(void (*handler)(Hosted&, Exchange&), Exchange& exchange) {
   Hosted* const hosted = services_.find<Hosted>();
-  if (hosted == nullptr)
-    return exchange.answer(refused(404, std::string(kind_of(Hosted::kind).missing)));
+  if (hosted == nullptr) return exchange.answer(missing_service(Hosted::kind));
   handler(*hosted, exchange);
 }
 
@@ -241,16 +235,19 @@ void Api::retire() {
   watchers_.wake_all();
 }
 
-// Messages are kept whole by default: one token must not take the memory that all others need.
 void Api::post_message(Exchange& exchange) {
-  const auto* const hosted = services_.find<MessagesService>();
-  if (hosted != nullptr && authenticator_.is_closed() && config_.messages.machine.keep_bytes == 0 &&
-      hosted->kept_bytes() + exchange.request.body.size() > capacity_ / 4)
-    return exchange.answer(refused(
-        507,
-        "the message log has reached a quarter of limits.store_bytes; set messages.keep_bytes"));
-  const auto post = [](MessagesService& to, Exchange& e) { to.api().post(e.request, e.answer); };
-  hand_to(+post, exchange);
+  auto* const hosted = services_.find<MessagesService>();
+  if (hosted == nullptr) return exchange.answer(missing_service(ServiceId::messages));
+  hosted->api().post(exchange.request, exchange.answer,
+                     memory_.refusal_of_post(exchange.request.body.size()));
+}
+
+void Api::fetch_file(Exchange& exchange) {
+  auto* const hosted = services_.find<FilesService>();
+  if (hosted == nullptr) return exchange.answer(missing_service(ServiceId::files));
+  if (const std::string reason = memory_.refusal(FilesService::bytes_per_file); !reason.empty())
+    return exchange.answer(refused(507, reason));
+  hosted->api().fetch(exchange.name, exchange.answer);
 }
 
 void Api::stream_events(Exchange& exchange) {

@@ -37,6 +37,7 @@
 #include "node/store/gateway.hpp"
 #include "node/store/health_monitor.hpp"
 #include "node/store/key_value_service.hpp"
+#include "node/store/memory_budget.hpp"
 #include "node/telemetry/events.hpp"
 
 namespace lockstep::node {
@@ -49,7 +50,8 @@ class Api final : public Streams {
 
   Api(net::asio::io_context& io, const Config& config, StoreDriver& host, Gateway& gateway,
       Events& events, const net::LogStore& store, const ServiceRegistry& services,
-      const Leadership* leadership, Pause pause, FollowerReads& reads, SelectService select);
+      const Leadership* leadership, Pause pause, FollowerReads& reads, SelectService select,
+      net::Log& log);
 
   void handle(net::HttpRequest&& request, net::HttpAnswer answer);
   // At listen.monitor.
@@ -86,6 +88,7 @@ class Api final : public Streams {
   void add_token(Exchange& exchange);
   void revoke_token(Exchange& exchange);
   void post_message(Exchange& exchange);
+  void fetch_file(Exchange& exchange);
   void stream_events(Exchange& exchange);
   void run_batch(Exchange& exchange);
   void open_session(Exchange& exchange);
@@ -235,7 +238,7 @@ class Api final : public Streams {
   Authenticator authenticator_{config_, driver_, gateway_, reads_};
   SelectService select_service_;
   const KeyValueService* watched_service_ = nullptr;
-  const std::uint64_t capacity_;  // of the store, in bytes
+  MemoryBudget memory_;
   Watchers watchers_;
   Throttle pages_{4, config_.request_timeout};
   Throttle large_reads_{std::size_t{32} * 1024 * 1024, config_.request_timeout};  // by their bytes

@@ -157,7 +157,8 @@ void Api::write_guarded(Exchange& exchange) {
         const auto& election = part->election().machine();
         if (const auto own = leadership_->fence()) {
           guard.fence = brought.value_or(*own);
-          run_guarded(std::move(guard), answer);
+          const std::string full = memory_.admit(guard);
+          full.empty() ? run_guarded(std::move(guard), answer) : answer(refused(507, full));
         } else if (election.role() != advanced_bully::RoleName::coordinator) {
           answer(part->api().elsewhere(election.leader(), target));
         } else if (!election.may_act(part->election().now())) {

@@ -111,7 +111,7 @@ bool Api::lacks(Feature feature, const Exchange& exchange) const {
 }
 
 kv::Authorized Api::authorized(kv::TokenId by, kv::Action action) const {
-  return {by, false, capacity_, std::move(action)};
+  return {by, false, memory_.store_capacity(), std::move(action)};
 }
 
 void Api::read(Exchange& exchange) {

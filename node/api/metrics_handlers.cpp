@@ -176,7 +176,8 @@ std::string Api::metrics_text() const {
   out.metric("lockstep_store_bytes", "gauge", "Size of keys and leases; 0 below feature level 4.");
   out.value(static_cast<double>(service().local_bytes()));
   out.metric("lockstep_store_capacity_bytes", "gauge", "Size above which new data gets 507.");
-  out.value(static_cast<double>(capacity_));
+  out.value(static_cast<double>(memory_.store_capacity()));
+  memory_.add_metrics(out);
   out.metric("lockstep_kv_leases", "gauge", "Leases in the store.");
   out.value(static_cast<double>(store.leases().size()));
   out.metric("lockstep_kv_watches", "gauge", "Active watches and requests waiting for a change.");

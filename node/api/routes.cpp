@@ -210,7 +210,7 @@ constexpr Route table[] = {
     {"POST", "/v1/files/index", Caller::files, no_body, "Rescan the shared directory",
      [](FilesService& hosted, Exchange& e) { hosted.api().index(e.answer); }},
     {"POST", "/v1/files/{name}/fetch", Caller::files, no_body, "Fetch a file from other members",
-     [](FilesService& hosted, Exchange& e) { hosted.api().fetch(e.name, e.answer); }},
+     [](Api& api, Exchange& e) { api.fetch_file(e); }},
     {"DELETE", "/v1/files/{name}/fetch", Caller::files, no_body, "Cancel a fetch",
      [](FilesService& hosted, Exchange& e) { hosted.api().cancel(e.name, e.answer); }},
     {"GET", "/v1/files/{name}", Caller::files, no_body, "Download a file that this member offers",

@@ -18,7 +18,6 @@
 #include "node/config/keys.hpp"
 #include "node/config/notify.hpp"
 #include "node/crypto/certificates.hpp"
-#include "node/system/free_memory.hpp"
 #include "node/system/version.hpp"
 
 namespace lockstep::node {
@@ -36,7 +35,6 @@ net::StorageOptions storage_options(const Config& config) {
   options.segment_bytes = config.segment_bytes;
   // Where only this is left no write is taken; one that was taken before is still written.
   options.reserve_bytes = 2 * config.body_bytes + 1024 * 1024;
-  options.memory_bytes = free_memory();
   return options;
 }
 
@@ -112,7 +110,7 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
       api_(
           io_, config_, driver_, *gateway_, events_, store_.segments(), services_,
           leadership_.get(), [this](Duration time) { pause_ = time; },
-          reads_, [this]() -> auto& { return select_service(); }),
+          reads_, [this]() -> auto& { return select_service(); }, log),
       http_(
           io_, http_options(config, api_.authenticator()),
           [this](net::HttpRequest&& request, net::HttpAnswer answer) {

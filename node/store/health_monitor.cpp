@@ -22,6 +22,8 @@ constexpr std::size_t largest_express_report = 4096;
 // Set in the number of a round: the asker understands a MemberReport. An older member echoes the
 // number with a groups::HealthReport, and never sets this bit itself.
 constexpr std::uint64_t wants_details = std::uint64_t{1} << 63;
+// Carries a MemoryReport. An older member ignores it as the answer to a round that it never began.
+constexpr std::uint64_t memory_round = 0;
 
 std::optional<MemberReport> decode_report(std::string_view bytes) {
   if (auto report = wire::decode<MemberReport>(bytes)) return report;
@@ -33,10 +35,12 @@ std::optional<MemberReport> decode_report(std::string_view bytes) {
 }  // namespace
 
 HealthMonitor::HealthMonitor(net::asio::io_context& io, const Config& config, StoreDriver& driver,
-                             const ServiceRegistry& services, const Leadership* leadership)
+                             const ServiceRegistry& services, const Leadership* leadership,
+                             MemoryBudget& memory)
     : config_(config),
       driver_(driver),
       groups_(*services.find<GroupsService>()),
+      memory_(memory),
       reporter_(config, driver, services, leadership),
       next_round_(io),
       last_began_(net::now()),
@@ -75,6 +79,7 @@ void HealthMonitor::begin_round() {
   last_began_ = net::now();
   next_begins_ = {};
   schedule(health_interval);
+  memory_.tick(last_began_);
   const std::uint64_t number = ++last_round_;
   Round fresh{net::asio::steady_timer(next_round_.get_executor()), std::exchange(waiting_, {}),
               last_began_};
@@ -91,6 +96,7 @@ void HealthMonitor::begin_round() {
   if (!round.is_assessable || round.awaited.empty()) return end_round(number);
   for (const NodeId peer : round.awaited) {
     unanswered_since_.emplace(peer, round.began);
+    report_memory(peer);
     driver_.send(peer, HealthPoll{number, std::nullopt}, net::Channel::express);
   }
   const Duration timeout = std::max(raft.config().election_timeout_high, shortest_poll_timeout);
@@ -121,11 +127,22 @@ MemberReport HealthMonitor::own_report() {
         asked != unanswered_since_.end() && now >= asked->second + stall_timeout(config_.kv.raft);
     if (!peer.connected || is_silent) report.details->unreached.push_back(peer.id);
   }
+  // The released format has problems only per service, and every member runs the last one.
+  if (std::string problem = memory_.problem(); !problem.empty())
+    report.details->services.back().problems.push_back(std::move(problem));
   if (latest_) report.details->lowest = latest_->lowest;
   return report;
 }
 
+// With both questions and answers, because learners ask but are not asked.
+void HealthMonitor::report_memory(NodeId to) {
+  std::string encoded;
+  wire::encode(memory_.own_report(), encoded);
+  driver_.send(to, HealthPoll{memory_round, std::move(encoded)}, net::Channel::express);
+}
+
 void HealthMonitor::answer(NodeId to, std::uint64_t round) {
+  report_memory(to);
   const MemberReport report = own_report();
   std::string encoded;
   if ((round & wants_details) != 0)
@@ -139,6 +156,11 @@ void HealthMonitor::answer(NodeId to, std::uint64_t round) {
 
 void HealthMonitor::hear(NodeId from, const HealthPoll& poll) {
   if (!poll.report) return answer(from, poll.round);
+  if (poll.round == memory_round) {
+    if (const auto report = wire::decode<MemoryReport>(*poll.report))
+      memory_.hear(net::now(), from, *report);
+    return;
+  }
   const auto round = rounds_.find(poll.round);
   if (round == rounds_.end() || round->second.awaited.erase(from) == 0) return;
   // No leader can be elected over a link that is always slower than this.

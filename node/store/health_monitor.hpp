@@ -12,6 +12,7 @@
 #include "node/store/assessment.hpp"
 #include "node/store/driver.hpp"
 #include "node/store/health_reporter.hpp"
+#include "node/store/memory_budget.hpp"
 
 namespace lockstep::node {
 
@@ -24,7 +25,8 @@ class HealthMonitor {
   using Then = std::function<void(const Health&)>;
 
   HealthMonitor(net::asio::io_context& io, const Config& config, StoreDriver& driver,
-                const ServiceRegistry& services, const Leadership* leadership);
+                const ServiceRegistry& services, const Leadership* leadership,
+                MemoryBudget& memory);
 
   // Calls back later, with the result of a poll that begins after this call.
   void assess(Then then);
@@ -50,6 +52,7 @@ class HealthMonitor {
   void hear(NodeId from, const HealthPoll& poll);
   void end_round(std::uint64_t number);
   void control(const groups::ClusterHealth& health);
+  void report_memory(NodeId to);
   void answer(NodeId to, std::uint64_t round);
   [[nodiscard]] MemberReport own_report();
   [[nodiscard]] std::vector<net::PeerStatus> polled_peers() const;
@@ -59,6 +62,7 @@ class HealthMonitor {
   const Config& config_;
   StoreDriver& driver_;
   GroupsService& groups_;
+  MemoryBudget& memory_;
   HealthReporter reporter_;
   net::asio::steady_timer next_round_;
   Instant last_began_, next_begins_;

@@ -4,7 +4,7 @@ image: ""
 members: 3
 # The Secret with authority.pem, node-N.pem, node-N.key, first-token and admin-token; the release's name unless said.
 secret: ""
-# Of each member. A quarter of it, and a third of its memory, is what the store can hold.
+# Of each member. A quarter of it, and a fifth of its memory, is what the store can hold.
 storage: 20Gi
 storageClass: ""
 memory: 2Gi

@@ -67,6 +67,14 @@ FilesService::FilesService(const Setting& node, Carry carry, FilesDriver::Hurry 
             std::move(carry), std::move(hurry)),
       api_(node.io, node.config, node.members, host_, node.log) {}
 
+std::uint64_t FilesService::memory_bytes() const {
+  constexpr std::uint64_t per_chunk = 32;
+  std::uint64_t bytes = 0;
+  for (const flood::Listing& file : host_.machine().index().files())
+    bytes += bytes_per_file + file.size / flood::chunk_size * per_chunk;
+  return bytes;
+}
+
 std::string FilesService::stream_text() {
   streamed_ = 0;
   return R"({"files":)" + api_.status_json() + "}";

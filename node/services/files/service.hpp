@@ -17,6 +17,9 @@ class FilesService final : public Service {
   static constexpr ServiceId kind = ServiceId::files;
   [[nodiscard]] ServiceId service() const override { return kind; }
   [[nodiscard]] FilesApi& api() { return api_; }
+  static constexpr std::uint64_t bytes_per_file = 1024;
+  // What the offered files count for in the memory budget. Walks over all of them.
+  [[nodiscard]] std::uint64_t memory_bytes() const;
 
   void start() override {
     host_.start([this] { api_.start(); });

@@ -56,7 +56,8 @@ bool MessagesApi::lacks_leader() const {
   return config_.messages.machine.mode == lamport::Mode::replicated && machine.leader() == nobody;
 }
 
-std::optional<net::HttpResponse> MessagesApi::refusal(const net::HttpRequest& request) {
+std::optional<net::HttpResponse> MessagesApi::refusal(const net::HttpRequest& request,
+                                                      const std::string& no_room) {
   const auto no = [&](unsigned status, const std::string& reason) {
     return counted(Outcome::refused, refused(status, reason));
   };
@@ -73,20 +74,27 @@ std::optional<net::HttpResponse> MessagesApi::refusal(const net::HttpRequest& re
   }
   if (!is_utf8(request.body)) return no(400, "a message must be valid UTF-8");
   if (host_.is_full()) return counted(Outcome::failed, answers::disk_full());
+  if (!no_room.empty()) {
+    // The repetition of a stored post needs no room, and a refusal would deny that it is stored.
+    const auto origin = origin_in(request);
+    if (!origin || host_.machine().log().find(*origin) == nullptr) return no(507, no_room);
+  }
   if (held_.size() >= config_.messages.machine.max_waiting)
     return counted(Outcome::failed, failed("busy"));
   if (lacks_leader()) return counted(Outcome::failed, failed("no_leader"));
   return std::nullopt;
 }
 
-void MessagesApi::post(const net::HttpRequest& request, const Respond& answer) {
-  if (auto no = refusal(request)) return answer(std::move(*no));
+void MessagesApi::post(const net::HttpRequest& request, const Respond& answer,
+                       const std::string& no_room) {
+  if (auto no = refusal(request, no_room)) return answer(std::move(*no));
   lamport::Post post;
   if (const auto* time = request.header("lamport-time"))
     post.time = LamportTime(*parse_unsigned(*time));
   const auto named = origin_in(request);
   post.origin = named ? *named : Origin{origin_, ++sequence_};
   post.text = request.body;
+  pending_bytes_ += post.text.size() + message_overhead;
   held_.push_back({std::move(post), answer, net::now()});
   go_on();
 }
@@ -102,6 +110,7 @@ void MessagesApi::go_on() {
     if (room) {
       ask(std::move(held));
     } else {
+      pending_bytes_ -= held.post.text.size() + message_overhead;
       held.answer(
           counted(Outcome::failed, host_.is_full() ? answers::disk_full() : failed("busy")));
     }
@@ -112,9 +121,11 @@ void MessagesApi::ask(Held&& held) {
   // The machine gives up first, with a word of its own.
   const Duration patience = config_.messages.machine.patience + seconds(1);
   const Origin origin = held.post.origin;
+  const std::uint64_t bytes = held.post.text.size() + message_overhead;
   host_.ask(std::move(held.post), patience,
-            [this, answer = std::move(held.answer), origin,
+            [this, answer = std::move(held.answer), origin, bytes,
              begun = held.begun](std::optional<lamport::Reply>&& reply) {
+              pending_bytes_ -= bytes;
               if (!reply) return answer(counted(Outcome::unknown, unknown("timed_out")));
               if (std::holds_alternative<lamport::Posted>(*reply)) {
                 const Instant now = net::now();

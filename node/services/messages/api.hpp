@@ -24,7 +24,10 @@ class MessagesApi {
 
   MessagesApi(const Config& config, MessagesDriver& host);
 
-  void post(const net::HttpRequest& request, const Respond& answer);
+  // `no_room`: why a new message does not fit into memory; empty if it does.
+  void post(const net::HttpRequest& request, const Respond& answer, const std::string& no_room);
+  // What the unanswered posts count for in the memory budget.
+  [[nodiscard]] std::uint64_t pending_bytes() const { return pending_bytes_; }
   [[nodiscard]] net::HttpResponse read(const net::HttpRequest& request) const;
   // Asks what waited for the next segment of the log. Often.
   void go_on();
@@ -44,7 +47,8 @@ class MessagesApi {
   };
 
   void ask(Held&& held);
-  [[nodiscard]] std::optional<net::HttpResponse> refusal(const net::HttpRequest& request);
+  [[nodiscard]] std::optional<net::HttpResponse> refusal(const net::HttpRequest& request,
+                                                         const std::string& no_room);
   [[nodiscard]] net::HttpResponse response_of(const lamport::Reply& reply,
                                               const lamport::Origin& origin);
   [[nodiscard]] net::HttpResponse counted(Outcome outcome, net::HttpResponse response);
@@ -58,6 +62,7 @@ class MessagesApi {
   const lamport::ClientId origin_;  // of messages that come without one
   lamport::Sequence sequence_;
   std::deque<Held> held_;
+  std::uint64_t pending_bytes_ = 0;
   std::array<std::uint64_t, 4> outcomes_{};  // by Outcome
   Histogram times_;                          // of posts that were done
   LatestTimes latest_;

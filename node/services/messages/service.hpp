@@ -19,6 +19,11 @@ class MessagesService final : public Service {
   [[nodiscard]] net::HttpResponse read_backup(std::string_view cursor) const;
   // Of the messages that it keeps, as messages.keep_bytes counts them.
   [[nodiscard]] std::uint64_t kept_bytes() const { return host_.machine().log().bytes(); }
+  // The same messages, as the memory budget counts them.
+  [[nodiscard]] std::uint64_t memory_bytes() const {
+    return kept_bytes() +
+           host_.machine().log().size() * (message_overhead - lamport::Log::entry_bytes);
+  }
   // See lamport::Appoint. REQUIRES: start() was called.
   void appoint(std::optional<NodeId> member) { host_.order(lamport::Appoint{member}); }
   [[nodiscard]] bool may_lead() const { return host_.machine().may_lead(host_.now()); }

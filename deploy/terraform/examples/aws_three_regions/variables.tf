@@ -39,7 +39,7 @@ variable "hosts" {
 }
 
 variable "machine_type" {
-  description = "Of amd64. A third of its memory is what the store can hold."
+  description = "Of amd64. Up to a fifth of its memory is what the store can hold."
   type        = string
   default     = "t3.medium"
 }

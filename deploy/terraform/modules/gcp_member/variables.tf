@@ -34,7 +34,7 @@ variable "running" {
 }
 
 variable "machine_type" {
-  description = "A third of its memory is what the store can hold."
+  description = "Up to a fifth of its memory is what the store can hold."
   type        = string
 }
 

@@ -1,0 +1,218 @@
+#include "node/store/memory_budget.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+#include "node/services/files/service.hpp"
+#include "node/services/messages/service.hpp"
+#include "node/store/groups_service.hpp"
+#include "node/system/free_memory.hpp"
+
+namespace lockstep::node {
+namespace {
+
+// A start holds a snapshot twice, and the log after it can be twice as large as the snapshot.
+// The reserve is for the program, its threads' stacks and its buffers.
+std::uint64_t budget_for_memory(std::uint64_t memory) {
+  constexpr std::uint64_t reserve = std::uint64_t{128} << 20;
+  return (memory - std::min(memory / 2, reserve)) / 5;
+}
+
+std::uint64_t configured_budget(const Config& config, std::uint64_t safe) {
+  const std::uint64_t store = config.store_bytes;
+  if (store == 0) return safe;
+  const bool limits_messages = config.messages.on && config.messages.machine.keep_bytes != 0;
+  return std::max(store, limits_messages ? safe : std::min(safe, store + store / 4));
+}
+
+// The disk holds two snapshots and the log between them.
+std::uint64_t store_limit_of(const Config& config, std::uint64_t budget) {
+  if (config.store_bytes != 0) return config.store_bytes;
+  std::error_code unknown;
+  const auto disk = std::filesystem::space(config.data, unknown).capacity;
+  return std::min(budget, unknown || disk == 0 ? UINT64_MAX : disk / 4);
+}
+
+bool is_nearly_full(std::uint64_t used, std::uint64_t limit) { return used > limit - limit / 5; }
+
+}  // namespace
+
+MemoryBudget::MemoryBudget(const Config& config, StoreDriver& driver,
+                           const ServiceRegistry& services, std::function<bool()> is_closed,
+                           net::Log& log)
+    : config_(config),
+      driver_(driver),
+      services_(services),
+      messages_(services.find<MessagesService>()),
+      is_closed_(std::move(is_closed)),
+      log_(log),
+      safe_budget_(budget_for_memory(whole_memory())),
+      budget_(configured_budget(config, safe_budget_)),
+      store_limit_(store_limit_of(config, budget_)) {
+  combine_peers({});
+  if (budget_ > safe_budget_)
+    log_.warning("a full store may not fit into memory; lower limits.store_bytes, or add memory",
+                 {{"safe_bytes", safe_budget_}});
+}
+
+void MemoryBudget::tick(Instant now) {
+  if (now < next_tick_) return;
+  next_tick_ = now + milliseconds(900);
+  guarded_.count_more(driver_.replica().store().guarded());
+  if (const auto* files = services_.find<FilesService>()) files_ = files->memory_bytes();
+  std::erase_if(peers_, [&members = driver_.members()](const auto& peer) {
+    return std::none_of(members.begin(), members.end(),
+                        [&](const Member& member) { return member.id == peer.first; });
+  });
+  combine_peers(now);
+  shorten_log();
+  const std::string warning = problem();
+  if (!std::exchange(has_warned_, !warning.empty()) && has_warned_)
+    log_.warning("running out of room for new data", {{"reason", warning}});
+}
+
+// Raft counts the bytes of its entries, but small entries take several times as much memory.
+void MemoryBudget::shorten_log() {
+  constexpr std::uint64_t per_entry = 256;
+  const raft::Raft& raft = driver_.raft();
+  if (config_.kv.raft.snapshot_bytes == 0 || raft.writes_snapshot() || !driver_.has_room()) return;
+  const std::uint64_t entries = raft.commit().value() - raft.snapshot_index().value();
+  if (entries * per_entry > std::max(budget_, safe_budget_) / 2) driver_.take_snapshot();
+}
+
+void MemoryBudget::hear(Instant now, NodeId from, const MemoryReport& report) {
+  peers_[from] = {report, now};
+  combine_peers(now);
+}
+
+// The budget of a silent member still counts, because the member has to catch up when it returns.
+void MemoryBudget::combine_peers(Instant now) {
+  of_peers_ = {.budget = budget_};
+  smallest_ = config_.id;
+  for (const auto& [id, peer] : peers_) {
+    const MemoryReport& report = peer.report;
+    if (report.budget < of_peers_.budget) {
+      of_peers_.budget = report.budget;
+      smallest_ = id;
+    }
+    if (now > peer.heard + seconds(3)) continue;
+    of_peers_.keys = std::max(of_peers_.keys, report.keys);
+    of_peers_.messages = std::max(of_peers_.messages, report.messages);
+    of_peers_.guarded = std::max(of_peers_.guarded, report.guarded);
+    of_peers_.files = std::max(of_peers_.files, report.files);
+    of_peers_.applied = std::max(of_peers_.applied, report.applied);
+  }
+}
+
+bool MemoryBudget::is_sharded() const { return services_.find<GroupsService>()->runs(); }
+
+// While a cluster is being sharded, its keys are in the system group and in the data groups.
+std::uint64_t MemoryBudget::own_keys() const {
+  const kv::Store& system = driver_.replica().store();
+  const std::uint64_t in_groups = services_.find<GroupsService>()->key_bytes(store_limit_ / 2);
+  return std::max(system.stamps().weight(), in_groups + system.leases().size() * kv::lease_weight);
+}
+
+// A coordinator without the message log stores nothing that others accept.
+MemoryReport MemoryBudget::own_report() const {
+  return {.budget = config_.groups.is_coordinator && messages_ == nullptr ? UINT64_MAX : budget_,
+          .keys = own_keys(),
+          .messages = messages_ != nullptr ? messages_->memory_bytes() : 0,
+          .guarded = guarded_.bytes(),
+          .files = files_,
+          .applied = driver_.replica().applied()};
+}
+
+MemoryReport MemoryBudget::without_keys() const {
+  return {.budget = of_peers_.budget,
+          .messages =
+              std::max(of_peers_.messages, messages_ != nullptr ? messages_->memory_bytes() : 0),
+          .guarded = std::max(of_peers_.guarded, guarded_.bytes()),
+          .files = std::max(of_peers_.files, files_)};
+}
+
+MemoryReport MemoryBudget::combined() const {
+  MemoryReport usage = without_keys();
+  const bool has_all_keys = !is_sharded() && driver_.replica().applied() >= of_peers_.applied;
+  usage.keys = std::max(own_keys(), has_all_keys ? 0 : of_peers_.keys);
+  return usage;
+}
+
+// Never 0, which would mean no limit.
+std::uint64_t MemoryBudget::store_capacity() const {
+  const MemoryReport others = without_keys();
+  return others.used() < others.budget ? std::min(store_limit_, others.budget - others.used()) : 1;
+}
+
+std::string MemoryBudget::refusal(std::uint64_t bytes) const {
+  const MemoryReport usage = combined();
+  return usage.used() + bytes > usage.budget ? describe(usage, "full") : "";
+}
+
+// Messages count for no token's quota, so one token could otherwise take the whole budget.
+std::uint64_t MemoryBudget::message_share() const {
+  return is_closed_() && config_.messages.machine.keep_bytes == 0 ? store_limit_ / 4 : UINT64_MAX;
+}
+
+std::string MemoryBudget::refusal_of_post(std::uint64_t text_bytes) const {
+  const std::uint64_t kept = messages_->kept_bytes() + text_bytes;
+  if (kept > message_share())
+    return "the message log has reached a quarter of limits.store_bytes; set messages.keep_bytes";
+  const MemoryReport usage = combined();
+  // A log at its retention limit drops messages in batches, and only when new ones arrive.
+  const std::uint64_t keep = config_.messages.machine.keep_bytes;
+  const std::uint64_t slack = keep != 0 && kept >= keep - keep / 8 ? usage.budget / 8 : 0;
+  const std::uint64_t added = messages_->api().pending_bytes() + text_bytes + message_overhead;
+  return usage.used() + added > usage.budget + slack ? describe(usage, "full") : "";
+}
+
+std::string MemoryBudget::admit(const kv::Guard& write) {
+  const auto weight = [&](const std::optional<std::string>& value) {
+    return value ? kv::weight_of(write.key, value->size()) : 0;
+  };
+  const std::uint64_t before = weight(driver_.replica().store().guarded().read(write.key).value);
+  const std::uint64_t after = weight(write.value);
+  std::string reason = after > before ? refusal(after - before) : "";
+  if (reason.empty()) guarded_.change(write.key, before, after);
+  return reason;
+}
+
+std::string MemoryBudget::describe(const MemoryReport& usage, std::string_view state) const {
+  const std::uint64_t most = std::max({usage.keys, usage.messages, usage.guarded, usage.files});
+  const char* const advice = most == usage.keys       ? "delete keys"
+                             : most == usage.messages ? "set or lower messages.keep_bytes"
+                             : most == usage.guarded  ? "delete guarded values"
+                                                      : "share fewer files";
+  return fmt::format("the memory budget is {} ({} of {} bytes); {}, or {} member {}", state,
+                     usage.used(), usage.budget, advice,
+                     config_.store_bytes != 0 ? "raise limits.store_bytes on" : "add memory to",
+                     smallest_.value());
+}
+
+std::string MemoryBudget::problem() const {
+  const MemoryReport usage = combined();
+  if (is_nearly_full(usage.used(), usage.budget)) return describe(usage, "more than 80% full");
+  if (is_nearly_full(usage.keys, store_limit_))
+    return "the store is more than 80% full; delete keys, or raise limits.store_bytes";
+  if (messages_ != nullptr && is_nearly_full(messages_->kept_bytes(), message_share()))
+    return "the message log has used more than 80% of its share of the memory budget; set "
+           "messages.keep_bytes";
+  return {};
+}
+
+void MemoryBudget::add_metrics(Exposition& out) const {
+  const MemoryReport own = own_report();
+  out.metric("lockstep_memory_budget_bytes", "gauge",
+             "Limit for the data of all services: the smallest budget among the members.");
+  out.value(static_cast<double>(of_peers_.budget));
+  out.metric("lockstep_memory_used_bytes", "gauge", "Data that counts towards the memory budget.");
+  out.value(static_cast<double>(own.keys), R"(kind="store")");
+  out.value(static_cast<double>(own.messages), R"(kind="messages")");
+  out.value(static_cast<double>(own.guarded), R"(kind="election")");
+  out.value(static_cast<double>(own.files), R"(kind="files")");
+}
+
+}  // namespace lockstep::node

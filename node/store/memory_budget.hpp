@@ -1,0 +1,92 @@
+// MemoryBudget: one limit for the data that all services of a node keep in memory
+// (docs/how-to/operate.md).
+//
+// The member that takes a request applies the limit. The others must store whatever it accepts, so
+// members report their budgets and usage to each other, and the least favourable figures count.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "node/services/registry.hpp"
+#include "node/store/guarded_size.hpp"
+
+namespace lockstep::node {
+
+class MessagesService;
+
+struct MemoryReport {
+  std::uint64_t budget = UINT64_MAX;
+  std::uint64_t keys = 0, messages = 0, guarded = 0, files = 0;
+  raft::LogIndex applied = {};  // of the store
+  [[nodiscard]] std::uint64_t used() const { return keys + messages + guarded + files; }
+  static constexpr std::string_view name = "memory_report";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("budget", self.budget);
+    visit("keys", self.keys);
+    visit("messages", self.messages);
+    visit("guarded", self.guarded);
+    visit("files", self.files);
+    visit("applied", self.applied);
+  }
+};
+
+class MemoryBudget {
+ public:
+  // `is_closed`: whether the cluster requires authentication.
+  MemoryBudget(const Config& config, StoreDriver& driver, const ServiceRegistry& services,
+               std::function<bool()> is_closed, net::Log& log);
+
+  // Call this regularly. It works once a second.
+  void tick(Instant now);
+  [[nodiscard]] MemoryReport own_report() const;
+  void hear(Instant now, NodeId from, const MemoryReport& report);
+
+  // The size up to which keys and leases may grow now, for kv::Authorized::capacity.
+  [[nodiscard]] std::uint64_t store_capacity() const;
+  // These return the reason for HTTP 507, or an empty string.
+  [[nodiscard]] std::string refusal(std::uint64_t bytes) const;
+  [[nodiscard]] std::string refusal_of_post(std::uint64_t text_bytes) const;
+  [[nodiscard]] std::string admit(const kv::Guard& write);
+
+  // The warning for the health report, or an empty string.
+  [[nodiscard]] std::string problem() const;
+  void add_metrics(Exposition& out) const;
+
+ private:
+  struct Peer {
+    MemoryReport report;
+    Instant heard;
+  };
+
+  void combine_peers(Instant now);
+  void shorten_log();
+  [[nodiscard]] bool is_sharded() const;
+  [[nodiscard]] std::uint64_t own_keys() const;
+  [[nodiscard]] MemoryReport without_keys() const;
+  [[nodiscard]] MemoryReport combined() const;
+  [[nodiscard]] std::uint64_t message_share() const;
+  [[nodiscard]] std::string describe(const MemoryReport& usage, std::string_view state) const;
+
+  const Config& config_;
+  StoreDriver& driver_;
+  const ServiceRegistry& services_;
+  MessagesService* const messages_;  // null: the log is off
+  const std::function<bool()> is_closed_;
+  net::Log& log_;
+  const std::uint64_t safe_budget_;  // for this member's memory
+  const std::uint64_t budget_;
+  const std::uint64_t store_limit_;
+  GuardedSize guarded_;
+  std::uint64_t files_ = 0;
+  std::map<NodeId, Peer> peers_;
+  MemoryReport of_peers_;  // the smallest budget, including this member's, and the largest figures
+  NodeId smallest_;        // has that budget
+  Instant next_tick_;
+  bool has_warned_ = false;
+};
+
+}  // namespace lockstep::node

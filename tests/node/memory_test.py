@@ -1,0 +1,176 @@
+#!/usr/bin/env python3
+"""The memory budget of a node's services: memory_test.py BUILD_FOLDER [ulimit].
+
+The checks under ulimit are a test of their own, because they need the real kernel.
+"""
+
+import pathlib
+import re
+import resource
+import sys
+import tempfile
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
+from messages_test import post, read, words  # noqa: E402
+from cluster import Cluster, until  # noqa: E402
+from guests_test import Full  # noqa: E402
+from message_promises_test import await_final_order, complete, page  # noqa: E402
+from node_test import ask, check, report  # noqa: E402
+
+LARGE = "m" * 65_000
+MEMORY = 256 << 20
+SKIPPED = 77
+
+
+def metric(cluster, node, series):
+    text = ask(cluster.api[node], "GET", "/metrics").body.decode()
+    found = re.search(rf"^{re.escape(series)} (\S+)$", text, re.M)
+    return float(found[1]) if found else -1
+
+
+def used(cluster, node, service):
+    return metric(cluster, node, f'lockstep_memory_used_bytes{{kind="{service}"}}')
+
+
+def key(cluster, method, name, value=None):
+    return ask(cluster.api[1], method, f"/v1/kv/{name}?forward=1", value)
+
+
+def health(cluster):
+    return ask(cluster.api[1], "GET", "/v1/cluster/status").json()
+
+
+def fill(write, most):
+    """Writes until the first 507, and returns the number of accepted writes."""
+    for count in range(most):
+        answer = until(lambda: (one := write(count)).status in (200, 507) and one)
+        if not answer or answer.status == 507:
+            check(answer and b"memory budget" in answer.body, "the refusal names the budget", answer)
+            return count
+    check(False, f"one of {most} writes is refused")
+    return most
+
+
+def restart(cluster, node, *flags):
+    cluster.kill(node)
+    cluster.start(node, *flags)
+
+
+def check_shared_budget(build, folder, mode, sharded):
+    """Member 2 has the smallest budget, and member 1 takes all requests."""
+    def flags(node):
+        return words(mode, *(["--limits.store_bytes", "800000"] if node == 2 else []))(node)
+
+    with Cluster(build / "lockstepd", folder, words=flags, sharded=sharded) as cluster:
+        await_final_order(cluster)
+        check(until(lambda: metric(cluster, 1, "lockstep_memory_budget_bytes") == 1e6), "the smallest budget counts")
+        check(until(lambda: key(cluster, "PUT", "k", "v" * 300_000).status == 200), "a key is written")
+        check(until(lambda: health(cluster).get("healthy")), "the cluster is healthy", health(cluster))
+        for _ in range(8):
+            complete(cluster, 1, LARGE)
+        status = health(cluster)
+        check(not status["healthy"] and "more than 80% full" in str(status), "health warns first", status)
+        check(until(lambda: ask(cluster.api[1], "GET", "/readyz?restart").status == 200), "a restart is allowed")
+        check(fill(lambda n: post(cluster, 1, LARGE, f"1.{n + 1}"), 5) == 2, "messages get what the keys leave")
+        check(fill(lambda n: post(cluster, 1, "m", f"2.{n + 1}"), 130) > 100, "tiny messages count with their overhead")
+        check(post(cluster, 1, LARGE, "1.1").status == 200, "a stored post can be repeated")
+        check(key(cluster, "PUT", "more", LARGE).status == 507, "keys get what the messages leave")
+        check(key(cluster, "GET", "k").status == 200 and len(read(cluster, 1)) > 110, "reads go on")
+        check(key(cluster, "DELETE", "k").status == 200, "deletes go on")
+        complete(cluster, 1, LARGE)
+        for node in (1, 3):
+            restart(cluster, node, "--messages.keep_bytes", "100000")
+        check(until(lambda: 0 < used(cluster, 1, "messages") < 200_000 and
+                    0 < metric(cluster, 1, "lockstep_store_capacity_bytes") < 300_000), "the fullest member counts")
+        restart(cluster, 2, "--messages.keep_bytes", "100000")
+        check(until(lambda: key(cluster, "PUT", "k", "v" * 600_000).status == 200), "retention makes room")
+        check(until(lambda: health(cluster).get("healthy")), "the warning ends", health(cluster))
+
+
+def check_election_and_files(build, folder):
+    with Full(build / "lockstepd", build / "lockstepctl", folder, more=["--limits.store_bytes", "800000"]) as cluster:
+        def guarded(method, name, value=None):
+            return ask(cluster.api[1], method, f"/v1/guarded/{name}?forward=1", value)
+
+        await_final_order(cluster)
+        check(fill(lambda n: guarded("POST", n, LARGE), 20) > 10, "guarded values fill the budget")
+        check(until(lambda: used(cluster, 1, "election") > 900_000), "every member counts them")
+        check(post(cluster, 1, LARGE).status == 507, "they leave no room for messages")
+        for number in range(30):
+            (cluster.data(1) / "files/shared" / str(number)).write_text(str(number))
+        ask(cluster.api[1], "POST", "/v1/files/index")
+        check(until(lambda: used(cluster, 1, "files") == 30 * 1024), "shared files count")
+        check(ask(cluster.api[1], "POST", "/v1/files/other/fetch").status == 507, "a fetch is refused")
+        check(until(lambda: guarded("POST", 0, LARGE).status == 200), "a guarded value can be replaced")
+        check(until(lambda: all(guarded("DELETE", n).status == 200 for n in range(2))), "and deleted")
+        complete(cluster, 1, LARGE)
+
+
+def limit_memory(cluster, kind):
+    cluster.prepare = lambda: resource.setrlimit(kind, (MEMORY, MEMORY))
+
+
+def check_full_store(build, folder, kind, sharded):
+    cluster = Cluster(build / "lockstepd", folder, size=1, sharded=sharded,
+                      words=words("replicated", "--messages.keep_bytes", "1000000"))
+    limit_memory(cluster, kind)
+    with cluster:
+        await_final_order(cluster)
+        for _ in range(20):
+            complete(cluster, 1, LARGE)
+        count = fill(lambda n: key(cluster, "PUT", n, LARGE), 500)
+        check(count > 350, "the store gets the rest of the budget", count)
+        for turn in "abc":
+            for number in range(count):
+                if not until(lambda: key(cluster, "PUT", number, turn * len(LARGE)).status == 200):
+                    return check(False, "a full store takes overwrites", cluster.log(1))
+            restart(cluster, 1)
+            check(until(lambda: key(cluster, "GET", count - 1).body[:1] == turn.encode()), "it restarts", cluster.log(1))
+            complete(cluster, 1, LARGE)  # the log is at its retention limit
+
+
+def check_recovery(build, folder, mode):
+    """The directory was filled with more memory than the node has now."""
+    with Cluster(build / "lockstepd", folder, size=1, words=words(mode, "--wal.segment_bytes", "8388608")) as cluster:
+        def serves():
+            return until(lambda: key(cluster, "GET", "k").body == b"v")
+
+        await_final_order(cluster)
+        check(until(lambda: key(cluster, "PUT", "k", "v").status == 200), "a key is written")
+        stamps = [complete(cluster, 1, LARGE) for _ in range(2000)]
+        limit_memory(cluster, resource.RLIMIT_AS)
+        restart(cluster, 1)
+        check(cluster.processes[1].wait(60) == 78 and "set or lower messages.keep_bytes" in cluster.log(1),
+              "the refused start says what to do", cluster.log(1))
+        with_messages, cluster.words = cluster.words, lambda node: []
+        restart(cluster, 1)
+        check(serves(), "the node starts with the log off", cluster.log(1))
+        cluster.words = with_messages
+        for flags in (["--messages.keep_bytes", "1000000"], []):
+            restart(cluster, 1, *flags)
+            check(serves(), f"the node starts with {flags}", cluster.log(1))
+            stamps.append(complete(cluster, 1, "new"))
+            kept = [stamp for stamp, _, _ in read(cluster, 1)]
+            check(10 < len(kept) < 20 and kept == stamps[-len(kept):], "the newest messages stay", kept)
+            check(page(cluster, 1, "{}.{}".format(*stamps[5]))["missed"], "a reader is told of the others")
+            check(until(lambda: 0 < metric(cluster, 1, "lockstep_messages_wal_bytes") < 20e6), "they leave the disk")
+
+
+def main():
+    build = pathlib.Path(sys.argv[1]).resolve()
+    checks = [(check_shared_budget, "replicated", False), (check_shared_budget, "multicast", True),
+              (check_election_and_files,)]
+    if sys.argv[2:] == ["ulimit"]:
+        if b"__sanitizer" in (build / "lockstepd").read_bytes():
+            print("skipped: sanitizers need an unlimited address space")
+            return SKIPPED
+        checks = [(check_full_store, resource.RLIMIT_AS, False), (check_full_store, resource.RLIMIT_DATA, True),
+                  (check_recovery, "replicated"), (check_recovery, "multicast")]
+    for run, *arguments in checks:
+        with tempfile.TemporaryDirectory(prefix="lockstep-memory-") as folder:
+            run(build, pathlib.Path(folder), *arguments)
+    return report()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
