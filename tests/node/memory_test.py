@@ -93,7 +93,9 @@ def check_election_and_files(build, folder):
             return ask(cluster.api[1], method, f"/v1/guarded/{name}?forward=1", value)
 
         await_final_order(cluster)
-        check(fill(lambda n: guarded("POST", n, LARGE), 20) > 10, "guarded values fill the budget")
+        # 15 values fit. A recount misses the write that is under way.
+        count = fill(lambda n: guarded("POST", n, LARGE), 20)
+        check(count in (15, 16), "guarded values fill the budget", count)
         check(until(lambda: used(cluster, 1, "election") > 900_000), "every member counts them")
         check(post(cluster, 1, LARGE).status == 507, "they leave no room for messages")
         for number in range(30):
@@ -102,7 +104,7 @@ def check_election_and_files(build, folder):
         check(until(lambda: used(cluster, 1, "files") == 30 * 1024), "shared files count")
         check(ask(cluster.api[1], "POST", "/v1/files/other/fetch").status == 507, "a fetch is refused")
         check(until(lambda: guarded("POST", 0, LARGE).status == 200), "a guarded value can be replaced")
-        check(until(lambda: all(guarded("DELETE", n).status == 200 for n in range(2))), "and deleted")
+        check(until(lambda: all(guarded("DELETE", n).status == 200 for n in range(13, count))), "and deleted")
         complete(cluster, 1, LARGE)
 
 
