@@ -8,6 +8,21 @@
 
 #include "core/base/check.hpp"
 
+namespace lockstep::net {
+
+// A node that read on would be killed, and killed again at each further start.
+void require_memory(const std::string& what, std::uint64_t needed, std::uint64_t available,
+                    const std::string& advice) {
+  if (needed <= available) return;
+  const auto mebibytes = [](std::uint64_t bytes) { return std::to_string(bytes >> 20) + " MiB"; };
+  throw LogTooLarge(what + " needs " + mebibytes(needed) + " of memory, but the limit is " +
+                    mebibytes(available) + ": " + (advice.empty() ? "" : advice + ", or ") +
+                    "give the machine or the service's limit (MemoryMax=) more, then start the " +
+                    "node again");
+}
+
+}  // namespace lockstep::net
+
 namespace lockstep::net::storage {
 namespace {
 

@@ -461,17 +461,6 @@ class LogStore::Impl {
   Shared shared_;
 };
 
-// A node that read on would be killed, and killed again at each further start.
-void require_memory(const std::string& what, std::uint64_t needed, std::uint64_t available,
-                    const std::string& advice) {
-  if (needed <= available) return;
-  const auto mebibytes = [](std::uint64_t bytes) { return std::to_string(bytes >> 20) + " MiB"; };
-  throw LogTooLarge(what + " needs " + mebibytes(needed) + " of memory, but the limit is " +
-                    mebibytes(available) + ": " + (advice.empty() ? "" : advice + ", or ") +
-                    "give the machine or the service's limit (MemoryMax=) more, then start the " +
-                    "node again");
-}
-
 LogStore::LogStore(Files& files, StorageOptions options, Log& log, const Found& found)
     : impl_(std::make_unique<Impl>(files, std::move(options), log, found)) {}
 LogStore::~LogStore() = default;
