@@ -7,12 +7,18 @@
 namespace lockstep::groups {
 namespace {
 
-// These calls are small, and may be carried out twice.
+template <class... Kinds>
+bool is_call_of(const Call& call) {
+  return (std::holds_alternative<Kinds>(call) || ...);
+}
+
+// The calls between leaders, which may be carried out twice. A client tries another node itself.
 bool is_relayable(const Call& call) {
   if (const auto* read = std::get_if<ReadMap>(&call)) return read->is_fresh;
-  return std::holds_alternative<Tick>(call) || std::holds_alternative<AskUsage>(call) ||
-         std::holds_alternative<Take>(call) || std::holds_alternative<Recall>(call) ||
-         std::holds_alternative<Drop>(call) || std::holds_alternative<ReadClock>(call);
+  return is_call_of<Tick, ReadClock, AskUsage, CheckFence, CheckLock>(call) ||
+         is_call_of<Prepare, Commit, Inquire>(call) ||
+         is_call_of<Take, Recall, Lend, ReadPiece, Freeze, Publish, Drop>(call) ||
+         is_call_of<Weigh, Place, AskPlace>(call);
 }
 
 }  // namespace
