@@ -24,7 +24,6 @@ Protocol<Bracha> declare() {
   declaration.has_leaders = false;
 
   hosted::Fuzzing& fuzzing = protocol.fuzzing();
-  fuzzing.faults = {"delay", "reorder", "duplicate", "clog", "slow_link", "traitor", "twins"};
   fuzzing.min_nodes = 4;
   fuzzing.timescale = milliseconds(50);
   fuzzing.recovers_within = seconds(1);

@@ -48,7 +48,6 @@ Protocol<Replica> define_protocol() {
       return decided != nullptr && decided->fast == fast;
     });
   }
-  protocol.fuzzing().faults = {"partition", "lose", "duplicate", "reorder", "traitor", "twins"};
   protocol.fuzzing().min_nodes = 4;
   protocol.fuzzing().timescale = milliseconds(100);
   return protocol;

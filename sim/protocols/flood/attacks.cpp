@@ -208,7 +208,6 @@ void draw_flood_settings(Sketch& sketch) {
   sketch.stage.beat = look * 4;
   const bool busy = sketch.still && dice.one_in(3);
   sketch.scenario["setup"] = draw_setup(dice, nodes, busy ? look * 4 : look * 60, busy);
-  sketch.guarded = false;
   Json network = Json::object();
   const bool even = sketch.still && dice.one_in(2);
   network["latency"] = even ? "constant " + dice.span(milliseconds(1), look / 4)
@@ -228,7 +227,7 @@ std::vector<FaultKind> flood_survives() {
   auto kinds = usual({"partition", "cut",        "isolate",   "swizzle",   "clog",      "lose",
                       "duplicate", "corrupt",    "reorder",   "delay",     "slow_link", "throttle",
                       "slow_disk", "stall_disk", "full_disk", "fail_sync", "flip",      "misdirect",
-                      "crash",     "pause",      "clock",     "heal",      "restart"});
+                      "crash",     "pause",      "clock",     "heal",      "restart",   "wipe"});
   for (const char* verb : {"log_out", "log_in"}) kinds.push_back(told(verb, {"log_in"}));
   kinds.push_back({"checkpoint", draw_nodes, Lasts::no, {}});
   return kinds;
@@ -241,14 +240,13 @@ std::optional<Duration> owes_flood(const Scenario& scenario, const Harms& harms)
   const flood::DirectoryConfig directory = flood_settings(scenario).machine.directory;
   const Duration message = longest_message(scenario, false);
   const bool quick = message * 2 < directory.health_check;
-  const bool late_copies = scenario.network.duplicate_by > Duration(0);
   // Pings may then wait behind chunks for so long that neighbours are lost.
   const auto bandwidth = narrowest_link(scenario);
   if (bandwidth && transmission_time(flood::chunk_size, *bandwidth) * 8 > directory.health_check)
     return std::nullopt;
-  if (!quick || late_copies || harms.one_way) return std::nullopt;
+  if (!quick) return std::nullopt;
   return directory.health_check * (directory.misses + 3) * 3 + directory.backoff_high * 4 +
-         message * 10 + harms.late;
+         message * 10 + harms.late + scenario.network.duplicate_by;
 }
 
 }  // namespace
@@ -262,13 +260,13 @@ Attacks flood_attacks() {
                {"replayed", "malicious peers are generated through config.rogues instead"},
                {"forged", "the transport authenticates senders"},
                {"twins", "each peer has a single position in the topology"},
-               {"wiped", "a peer that loses its disk has no files left to offer"},
                {"false_manifest", "simulated malicious peers do not forge manifests"}},
           .roles = {"random"},
           .draw_settings = draw_flood_settings,
           .draw_workload = draw_transfer_workload,
           .goes_on = anybody_goes_on,
-          .owes = owes_flood};
+          .owes = owes_flood,
+          .outlives_bad_disks = true};
 }
 
 }  // namespace lockstep::sim

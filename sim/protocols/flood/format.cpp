@@ -174,6 +174,7 @@ ProtocolFormat flood_format() {
       .judge_parts = judge_orders,
       .has_clients = false,
       .has_records = true,
+      .outlives_disks = [](const Scenario&) { return true; },
       .roles = {},
       .verbs = {"log_out", "log_in", "checkpoint"},
       .messages = messages_of<flood::Message>(),

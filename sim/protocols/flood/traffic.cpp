@@ -89,9 +89,12 @@ FloodTraffic::FloodTraffic(const Scenario& scenario, const FloodSettings& settin
   if (harms.unclear) return;
   allowance_ = allowance_in(scenario, settings, setup);
   const bool is_lossy = !scenario.network.loss.never() && !harms.calm;
-  if (is_lossy || !harms.nodes.empty() || harms.somebody > 0 || harms.spoilt > 0) return;
+  const bool loses_peers = !harms.nodes.empty() || harms.somebody > 0 || harms.spoilt > 0;
+  const flood::DirectoryConfig& directory = settings.machine.directory;
+  if (is_lossy || harms.bad_disks || (loses_peers && directory.health_check == Duration(0))) return;
   longest_stall_ = longest_stall(scenario, settings, setup);
   changed_ = harms.last + harms.late;
+  if (loses_peers) changed_ = changed_ + directory.health_check * (directory.misses + 2);
 }
 
 std::int64_t FloodTraffic::fetches_of(NodeId node) const { return fetches_in(setup_, node); }

@@ -70,7 +70,8 @@ FloodWatch::FloodWatch(const Scenario& scenario, const FloodPlan& plan)
       search_takes_(longest_search(plan)),
       fetch_takes_(longest_fetch(scenario, plan)),
       calm_(is_calm(scenario, plan.settings)),
-      even_(calm_ && scenario.network.latency.shape == Latency::Shape::constant) {
+      even_(calm_ && scenario.network.latency.shape == Latency::Shape::constant),
+      harms_(harms_of(scenario)) {
   const auto exempt = [&](NodeId node) {
     queries_.exempt(node);
     files_.exempt(node);
@@ -210,6 +211,12 @@ bool FloodWatch::settled(const Cluster<Rogue>& cluster) const {
     for (const auto n : group) {
       for (const auto& [peer, neighbour] : cluster.machines[n]->peer().directory().neighbours()) {
         const Rogue* other = cluster.machines[peer.value() - 1];
+        // A peer that is heard but does not hear keeps logging in.
+        const bool is_half_open =
+            harms_.one_way && other != nullptr &&
+            (harms_.nodes.contains(n + 1) || harms_.nodes.contains(peer.value()) ||
+             std::ranges::count(group, peer.value() - 1) == 0);
+        if (is_half_open) continue;
         if (other == nullptr || !other->peer().directory().neighbours().contains(NodeId(n + 1)))
           return false;
       }

@@ -17,6 +17,7 @@
 #include "sim/protocols/flood/queries.hpp"
 #include "sim/protocols/flood/rogue.hpp"
 #include "sim/protocols/flood/traffic.hpp"
+#include "sim/world/random_faults/harms.hpp"
 #include "sim/world/world.hpp"
 
 namespace lockstep::sim {
@@ -83,6 +84,7 @@ class FloodWatch {
   std::uint64_t searches_ = 0, found_ = 0, dropped_ = 0;
   std::vector<Violation> violations_;
   Instant settled_;  // floods that began earlier had ended when the run did
+  Harms harms_;
 };
 
 }  // namespace lockstep::sim

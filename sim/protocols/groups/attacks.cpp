@@ -9,6 +9,7 @@
 #include "sim/protocols/sides.hpp"
 #include "sim/scenario/fault_estimates.hpp"
 #include "sim/world/random_faults/draw_members.hpp"
+#include "sim/world/random_faults/lasting_faults.hpp"
 
 namespace lockstep::sim::sharded {
 namespace {
@@ -84,14 +85,13 @@ void draw_settings(Sketch& sketch) {
   Stage& stage = sketch.stage;
   Json raft = sketch.scenario.value("config", Json::object());
   sketch.scenario.erase("setup");
-  for (const char* key :
-       {"members", "named", "consent_every", "reads", "session_idle", "max_answer_bytes",
-        "max_uncommitted_bytes", "max_entries_in_flight", "max_bytes_in_flight"})
+  for (const char* key : {"members", "named", "consent_every", "reads", "session_idle",
+                          "max_answer_bytes", "max_uncommitted_bytes"})
     raft.erase(key);
   raft["snapshot_bytes"] = dice.pick({"300 B", "2 KiB", "64 KiB"});
   stage.members_change = stage.members_change_often = stage.members_are_listed = false;
   stage.may_refound = stage.clocks_keep_time = false;
-  stage.disks_are_named = !sketch.owes && dice.one_in(2);
+  stage.disks_are_named = dice.one_in(2);
   stage.always_told = nullptr;
   Json& config = sketch.scenario["config"] = {{"raft", raft}, {"level", groups::one_store_level}};
   if (!dice.one_in(4)) config["level"] = raft::redundancy_level;
@@ -121,10 +121,9 @@ Json draw_mix(Dice& dice) {
   }
 }
 
-// A meeting is a dozen calls, for which no bound of recovery is reckoned. Verbs move the shard that
-// has the calendars from i on.
+// Verbs move the shard that has the calendars from i on.
 void draw_meetings(Sketch& sketch) {
-  if (sketch.owes || !sketch.dice.one_in(3)) return;
+  if (!sketch.dice.one_in(sketch.owes ? 8 : 3)) return;
   sketch.scenario["workload"]["mix"] = {{"meet", 1}};
   sketch.scenario["config"]["shards"] = {{"", "g1"}, {"events/e", "g2"}, {"events/i", "g1"}};
   sketch.scenario["setup"] = {{"rooms", sketch.dice.between(1, 3)}};
@@ -185,6 +184,7 @@ void draw_workload(Sketch& sketch) {
   if (dice.one_in(3)) sketch.scenario["setup"]["backups"] = true;
   if (dice.one_in(4)) sketch.scenario["setup"]["token_bytes"] = dice.pick({1500, 4000});
   if (dice.one_in(8)) sketch.scenario["setup"]["store_bytes"] = 20'000;
+  if (can_lose_a_node(sketch) && sketch.guarded && dice.one_in(2)) draw_lasting_harm(sketch, false);
 }
 
 // Whoever is lost may be of the smallest group, or the only coordinator.
@@ -206,7 +206,7 @@ bool goes_on(const Scenario& scenario, std::size_t lost) {
 
 // A move is some dozen calls one after another, and a transaction may have to be given up first.
 std::optional<Duration> owes(const Scenario& scenario, const Harms& harms) {
-  if (harms.one_way) return std::nullopt;
+  if (!goes_on(scenario, lost_or_wiped(scenario, harms))) return std::nullopt;
   const auto one_call = of_raft().owes(side_of(scenario, "raft"), harms);
   if (!one_call) return std::nullopt;
   const Duration way = longest_message(scenario, harms.calm) + longest_of(scenario.disk.latency);
@@ -233,12 +233,13 @@ Attacks attacks() {
               .draw_workload = draw_workload,
               .linearizable = true,
               .goes_on = goes_on,
-              .owes = owes};
+              .owes = owes,
+              .outlives_bad_disks = true};
   for (const char* verb : {"move_shard", "balance", "hand_over", "snapshot"})
     all.survives.push_back(told(verb));
-  for (const char* witness :
-       {"throttled", "kept_silent", "start_refused", "bit_flipped", "misdirected"})
-    all.unreachable.push_back({witness, "covered by fuzzing the raft protocol"});
+  for (const FaultKind& kind : usual({"throttle", "flip", "misdirect"}))
+    all.survives.push_back(kind);
+  all.unreachable.push_back({"kept_silent", "covered by fuzzing the raft protocol"});
   all.survives.push_back(faults_of_members().front());  // wipe
   all.timely_links = TimelyLinks{.longest_delay = milliseconds(25),
                                  .elected_within = seconds(5),

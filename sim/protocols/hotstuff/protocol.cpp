@@ -159,8 +159,17 @@ Protocol hotstuff_protocol() {
   static const auto owes_with_bounded_timeout = protocol.attacks->owes;
   protocol.attacks->owes = [](const Scenario& scenario, const Harms& harms) {
     const bool doubles = scenario.config.find(R"("doubling")") != std::string::npos;
-    return doubles ? std::nullopt : owes_with_bounded_timeout(scenario, harms);
+    // A replica with one-way links is just one of the f faulty replicas.
+    Harms as_if_down = harms;
+    as_if_down.one_way = false;
+    return doubles ? std::nullopt : owes_with_bounded_timeout(scenario, as_if_down);
   };
+  for (const FaultKind& kind : usual({"stall_disk", "fail_sync"}))
+    protocol.attacks->survives.push_back(kind);
+  std::erase_if(protocol.attacks->unreachable, [](const Unreachable& one) {
+    const std::string_view witness = one.witness;
+    return witness == "disk_stalled" || witness == "sync_failed";
+  });
   protocol.attacks->timely_links = {.longest_delay = milliseconds(20),
                                     .observed_for = seconds(2),
                                     .adjust = hotstuff::expect_no_timeout};

@@ -9,6 +9,7 @@
 #include "sim/scenario/fault_estimates.hpp"
 #include "sim/scenario/fault_spec.hpp"
 #include "sim/world/random_faults/draw_members.hpp"
+#include "sim/world/random_faults/lasting_faults.hpp"
 #include "sim/world/random_faults/sketch.hpp"
 #include "sim/world/rosters.hpp"
 
@@ -134,11 +135,11 @@ void draw_lamport_workload(Sketch& sketch) {
   sketch.scenario["workload"] = load;
   // With a damaged disk, in multicast mode or with fewer voters, no further node may be lost.
   const Json config = sketch.scenario.value("config", Json::object());
-  const bool may_lose_more = sketch.stage.nodes >= 3 && !sketch.scenario.contains("budget") &&
-                             !config.contains("mode") &&
-                             !(config.contains("members") && sketch.stage.members_change) &&
-                             config.value("members", sketch.stage.nodes) == sketch.stage.nodes;
-  if (sketch.owes && may_lose_more && dice.one_in(2)) draw_lamport_lasting_fault(sketch);
+  if (!can_lose_a_node(sketch) || config.contains("mode") ||
+      config.value("members", sketch.stage.nodes) != sketch.stage.nodes)
+    return;
+  if (dice.one_in(2)) return draw_lasting_harm(sketch, true);
+  if (config.contains("members")) draw_loss_during_changes(sketch);
 }
 
 // Bully counts on those that are up to answer, so nobody is silent.
@@ -165,12 +166,9 @@ bool has_selective_sender(const Scenario& scenario) {
   });
 }
 
-// If all nodes are voters throughout, a majority of the nodes is a majority of the voters.
 bool keeps_enough_voters(const Scenario& scenario, const Harms& harms) {
-  const RosterSettings rosters = roster_settings(scenario);
   return rosters_go_on(scenario, harms) ||
-         (rosters.named && rosters.members == scenario.nodes &&
-          !has_fault<ChangeMembers>(scenario) && !has_fault<Wipe>(scenario));
+         voters_keep_majority(scenario, harms, roster_settings(scenario).members);
 }
 
 // A word of a clock that has run ahead waits for the disk.
@@ -182,6 +180,8 @@ std::optional<Duration> owes_lamport(const Scenario& scenario, const Harms& harm
   const auto backlog = time_for_backlog(scenario, config, harms, way);
   if (!clients || !backlog || !keeps_enough_voters(scenario, harms)) return std::nullopt;
   if (harms.one_way && has_selective_sender(scenario)) return std::nullopt;
+  // At feature level 1, no message tells the leader that a follower has a bad disk.
+  if (harms.one_way && harms.bad_disks && !roster_settings(scenario).named) return std::nullopt;
   // Clients go on asking those who are no members.
   const std::int64_t rounds = roster_settings(scenario).members == 0 ? 1 : 3;
   const Duration copying = (config.sync * 20 + way * 20 + *clients) * rounds + harms.late +

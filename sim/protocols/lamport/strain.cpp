@@ -7,68 +7,13 @@
 #include "core/lamport/window.hpp"
 #include "sim/scenario/capacities.hpp"
 #include "sim/world/fabric/fabric.hpp"
+#include "sim/world/random_faults/lasting_faults.hpp"
 #include "sim/world/random_faults/stage.hpp"
 
 namespace lockstep::sim {
 namespace {
 
 constexpr std::uint64_t nanoseconds_a_second = 1'000'000'000;
-
-void undo_everything(Sketch& sketch) {
-  for (const char* remedy : {"heal", "restart", "resume"})
-    sketch.scenario["faults"].push_back({{"at", to_text(sketch.calm)}, {remedy, "all"}});
-}
-
-// The leader, or up to a minority of neighbours by ID, so that a successor can be affected too.
-Json draw_victims(Sketch& sketch) {
-  Dice& dice = sketch.dice;
-  const std::uint32_t nodes = sketch.stage.nodes;
-  if (dice.one_in(2)) return sketch.stage.roles.front();
-  const std::uint32_t count = dice.between(1, std::max(1U, (nodes - 1) / 2));
-  const std::uint32_t highest = dice.one_in(2) ? nodes : dice.between(count, nodes);
-  Json victims = Json::array();
-  for (std::uint32_t i = 0; i < count; ++i) victims.push_back(node_name(highest - i));
-  return victims;
-}
-
-// Each link between one node and the others is cut in neither, one or both directions. If the
-// majority can spare another node, that one may get a bad disk.
-void draw_one_way_cuts(Sketch& sketch) {
-  Dice& dice = sketch.dice;
-  const std::uint32_t nodes = sketch.stage.nodes;
-  const std::uint32_t one = dice.one_in(2) ? nodes : dice.between(1, nodes);
-  const bool is_heard_by_all = dice.one_in(2);
-  Json deaf_to = Json::array();
-  Json mute_to = Json::array();
-  for (std::uint32_t other = 1; other <= nodes; ++other) {
-    if (other != one && dice.one_in(2)) deaf_to.push_back(node_name(other));
-    if (other != one && !is_heard_by_all && dice.one_in(2)) mute_to.push_back(node_name(other));
-  }
-  const auto cut = [&](const Json& from, const Json& to) {
-    sketch.scenario["faults"].push_back(
-        {{"at", to_text(sketch.calm)}, {"cut", {{"from", from}, {"to", to}}}});
-  };
-  if (!deaf_to.empty()) cut(deaf_to, node_name(one));
-  if (!mute_to.empty()) cut(node_name(one), mute_to);
-  if (nodes < 5 || dice.one_in(4)) return;
-  const char* const fault = dice.pick({"full_disk", "stall_disk"});
-  const std::uint32_t other = (one - 1 + dice.between(1, nodes - 1)) % nodes + 1;
-  sketch.scenario["faults"].push_back({{"at", to_text(sketch.calm)}, {fault, node_name(other)}});
-}
-
-// The highest node is heard by all and hears a bare majority, of which one node has a bad disk.
-void draw_hollow_majority(Sketch& sketch) {
-  const std::uint32_t nodes = sketch.stage.nodes;
-  const std::uint32_t bad = sketch.dice.between(1, nodes - 1);
-  const char* const fault = sketch.dice.pick({"full_disk", "stall_disk"});
-  Json deaf_to = Json::array();
-  for (std::uint32_t i = 0; i < (nodes - 1) / 2; ++i)
-    deaf_to.push_back(node_name((bad + i) % (nodes - 1) + 1));
-  Json& faults = sketch.scenario["faults"];
-  faults.push_back(
-      {{"at", to_text(sketch.calm)}, {"cut", {{"from", deaf_to}, {"to", node_name(nodes)}}}});
-  faults.push_back({{"at", to_text(sketch.calm)}, {fault, node_name(bad)}});
-}
 
 // Nothing: a closed loop without pauses.
 std::optional<std::uint64_t> posts_a_second(const Workload& load) {
@@ -113,18 +58,6 @@ Json draw_lamport_backlog(Sketch& sketch) {
       {{"at", to_text(sketch.calm + beat * 3)}, {fault, victims}, {"for", to_text(away)}});
   sketch.calm = sketch.calm + beat * 3 + away;
   return load;
-}
-
-void draw_lamport_lasting_fault(Sketch& sketch) {
-  Dice& dice = sketch.dice;
-  undo_everything(sketch);
-  sketch.calm = sketch.calm + sketch.stage.beat * dice.between(1, 12);
-  if (sketch.stage.nodes >= 5 && dice.one_in(3)) return draw_hollow_majority(sketch);
-  const std::string kind = dice.pick({"full_disk", "stall_disk", "isolate", "cut", "cut"});
-  if (kind == "cut") return draw_one_way_cuts(sketch);
-  Json target = draw_victims(sketch);
-  if (kind == "isolate") target = {{"who", target}, {"way", dice.pick({"in", "out"})}};
-  sketch.scenario["faults"].push_back({{"at", to_text(sketch.calm)}, {kind, target}});
 }
 
 std::optional<Duration> time_for_backlog(const Scenario& scenario, const lamport::Config& config,

@@ -1,5 +1,5 @@
-// Random scenarios of the Lamport log that strain its resources: slow links under a large backlog,
-// and faults that never end. Also the time that the log may need for them.
+// Random scenarios of the Lamport log that strain its resources: slow links under a large backlog.
+// Also the time that the log may need for them.
 #pragma once
 
 #include <optional>
@@ -14,9 +14,6 @@ namespace lockstep::sim {
 // Limits the links and perhaps the disks, and returns large messages at a rate that they can carry.
 // Then keeps some nodes away for long enough to miss many of them.
 [[nodiscard]] Json draw_lamport_backlog(Sketch& sketch);
-
-// Undoes all faults, and then leaves a minority with a full or stalled disk, or with one-way links.
-void draw_lamport_lasting_fault(Sketch& sketch);
 
 // The time to copy everything that was posted until the last fault. Nothing: the load is too high
 // for the links, the disks or the window.

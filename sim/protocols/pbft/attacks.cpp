@@ -2,6 +2,7 @@
 
 #include "core/quorum/request_schedule.hpp"
 #include "sim/protocols/pbft/format.hpp"
+#include "sim/world/random_faults/lasting_faults.hpp"
 
 namespace lockstep::sim {
 inline namespace built_in {
@@ -54,6 +55,8 @@ void draw_pbft_workload(Sketch& sketch) {
     if (sketch.still) load["operations"] = load["operations"].get<std::uint32_t>() * 2;
   }
   sketch.scenario["workload"] = load;
+  if (can_lose_a_node(sketch) && sketch.stage.culprits.empty() && sketch.dice.one_in(3))
+    draw_lasting_harm(sketch, true);
 }
 
 // Traitors and twins may use up the whole fault bound.
@@ -101,7 +104,8 @@ Attacks pbft_attacks() {
       .linearizable = true,
       .goes_on = pbft_goes_on,
       .owes = owes_pbft,
-      .timely_links = TimelyLinks{.longest_delay = milliseconds(60), .observed_for = seconds(2)}};
+      .timely_links = TimelyLinks{.longest_delay = milliseconds(60), .observed_for = seconds(2)},
+      .outlives_bad_disks = true};
 }
 
 }  // namespace built_in

@@ -7,6 +7,7 @@
 #include "sim/protocols/raft/format.hpp"
 #include "sim/scenario/fault_estimates.hpp"
 #include "sim/world/random_faults/draw_members.hpp"
+#include "sim/world/random_faults/lasting_faults.hpp"
 #include "sim/world/random_faults/sketch.hpp"
 
 namespace lockstep::sim {
@@ -175,24 +176,33 @@ void draw_raft_settings(Sketch& sketch) {
   if (dice.one_in(3)) {
     sketch.scenario["setup"] = draw_raft_past(dice, sketch.stage.nodes);
   } else if (!dice.one_in(4)) {
-    config["members"] =
-        sketch.owes || dice.one_in(2) ? sketch.stage.nodes : dice.between(1, sketch.stage.nodes);
-    // Of few voters a minority is nobody: where progress is owed, either they change or disks go.
-    const bool change = dice.one_in(2);
+    const bool has_all = sketch.owes ? !dice.one_in(4) : dice.one_in(2);
+    config["members"] = has_all ? sketch.stage.nodes : dice.between(1, sketch.stage.nodes);
+    // Random changes and wipes together rarely leave a majority. draw_raft_ending() has both.
+    const bool change = dice.one_in(2) || !has_all;
     sketch.stage.members_change = change || !sketch.owes;
     sketch.stage.disks_are_named = !change || !sketch.owes;
   } else if (dice.one_in(2)) {
     config["named"] = false;
     sketch.stage.members_are_listed = true;
     if (dice.one_in(2)) sketch.stage.always_told = "name_members";
-    sketch.stage.members_change = !sketch.owes;
+    sketch.stage.members_change = true;
   }
   if (config.contains("members") || config.contains("named")) draw_level_2(sketch, config);
   if (!config.empty()) sketch.scenario["config"] = config;
 }
 
+void draw_raft_ending(Sketch& sketch) {
+  if (!can_lose_a_node(sketch) || !sketch.guarded || !sketch.dice.one_in(3)) return;
+  const Json config = sketch.scenario.value("config", Json::object());
+  const bool all_vote = config.value("raft", config).value("members", 0U) == sketch.stage.nodes;
+  if (all_vote && sketch.dice.one_in(2)) return draw_loss_during_changes(sketch);
+  draw_lasting_harm(sketch, false);
+}
+
 void draw_raft_workload(Sketch& sketch) {
   Dice& dice = sketch.dice;
+  draw_raft_ending(sketch);
   Json load = Json::object();
   load["clients"] = sketch.stage.clients;
   const bool script = dice.one_in(8);
@@ -250,10 +260,12 @@ std::vector<FaultKind> raft_survives() {
 
 std::optional<Duration> owes_raft(const Scenario& scenario, const Harms& harms) {
   const RaftSettings settings = raft_settings(scenario);
-  if (settings.members != 0 && settings.members != scenario.nodes) return std::nullopt;
-  if (std::any_of(scenario.faults.begin(), scenario.faults.end(), refounds)) return std::nullopt;
-  const bool all_are_there = harms.nodes.empty() && harms.somebody == 0 && harms.spoilt == 0;
-  if (has_fault<ChangeMembers>(scenario) && !all_are_there) return std::nullopt;
+  if (settings.members != 0 && !voters_keep_majority(scenario, harms, settings.members))
+    return std::nullopt;
+  // A restored cluster has a single voter.
+  if (std::any_of(scenario.faults.begin(), scenario.faults.end(), refounds) &&
+      lost_or_wiped(scenario, harms) > 0)
+    return std::nullopt;
   const raft::Config& raft = settings.raft;
   // Who was removed and does not know it stands again and again.
   if (has_fault<ChangeMembers>(scenario) && !raft.pre_vote && !raft.sticky) return std::nullopt;
@@ -267,6 +279,9 @@ std::optional<Duration> owes_raft(const Scenario& scenario, const Harms& harms) 
   const bool fits =
       raft.max_uncommitted_bytes >= scenario.workload.value_bytes + std::uint64_t{200};
   if (!quick || !fits || (harms.one_way && !guarded)) return std::nullopt;
+  // A member with a bad disk answers heartbeats, and so can keep a leader in office that reaches
+  // too few good disks.
+  if (harms.bad_disks && (harms.one_way || !guarded || !raft.check_disk)) return std::nullopt;
   const auto clients = clients_need(scenario, harms);
   if (!clients) return std::nullopt;
   // Candidates collide now and then, and who comes back may be far behind.
@@ -295,7 +310,8 @@ Attacks raft_attacks() {
           .owes = owes_raft,
           .timely_links = TimelyLinks{.longest_delay = milliseconds(25),
                                       .elected_within = seconds(4),
-                                      .observed_for = seconds(2)}};
+                                      .observed_for = seconds(2)},
+          .outlives_bad_disks = true};
 }
 
 }  // namespace lockstep::sim

@@ -93,6 +93,7 @@ void RaftWatch::started(Instant now, NodeId node, const std::vector<raft::Record
                  named_ ? raft_member(node, wiped, nodes_).folder : raft::FolderId());
   roles_[node.value() - 1] = raft::RoleName::follower;
   snapshots_[node.value() - 1] = {};
+  grown_[node.value() - 1].is_full = false;
 }
 
 void RaftWatch::refounded(NodeId founder, const std::vector<raft::Record>& records) {
@@ -139,10 +140,12 @@ void RaftWatch::stepped(Instant now, NodeId node, const kv::Replica& machine,
     role = raft.role();
   }
   if (Grown& grown = grown_[node.value() - 1]; grown.commit != raft.commit()) {
-    const std::size_t sessions = machine.store().session_count();
+    const auto sessions = static_cast<std::uint32_t>(machine.store().session_count());
     session_ended_ = session_ended_ || (grown.commit < raft.commit() && sessions < grown.sessions);
-    grown = {raft.commit(), now, sessions};
+    grown = {raft.commit(), now, sessions, grown.is_full};
   }
+  if (const auto* sampled = std::get_if<Sampled>(&event))
+    grown_[node.value() - 1].is_full = sampled->vitals.disk_full;
   if (const auto* durable = std::get_if<Persisted>(&event))
     rules_.told_durable(node, durable->upto);
   if (const auto* received = std::get_if<Received<raft::Message>>(&event)) {
@@ -323,7 +326,7 @@ void RaftWatch::judge_stragglers(Instant now, const Cluster<kv::Replica>& cluste
     for (const std::uint32_t n : group) {
       const raft::LogIndex commit = cluster.machines[n]->raft().commit();
       const bool moves = now - grown_[n].at < (now - quiet_at_) / 2;
-      if (commit >= quiet_commit_ || moves) continue;
+      if (commit >= quiet_commit_ || moves || grown_[n].is_full) continue;
       if (!is_called(cluster.machines[newest_leader_.value() - 1]->raft(), n)) continue;
       violations_.push_back({"follower left behind",
                              "n" + std::to_string(n + 1) + " has commit index " + to_text(commit) +

@@ -101,7 +101,8 @@ class RaftWatch {
   struct Grown {
     raft::LogIndex commit;
     Instant at;  // when it last changed
-    std::size_t sessions = 0;  // in its store then
+    std::uint32_t sessions = 0;  // in its store then
+    bool is_full = false;        // its disk, so that it takes no entries
   };
   struct Snapshots {
     raft::LogIndex newest;

@@ -25,7 +25,10 @@ Protocol<Member> declare() {
   Protocol<Member> protocol("two_phase_commit");
   protocol.optional_members<author::Has::config, author::Has::role>();
   protocol.monitor("atomicity", Atomicity{});
-  protocol.fuzzing().faults = {"lose", "delay", "reorder", "duplicate", "partition", "crash"};
+  // All usual faults but "restart", because nothing is written to disk.
+  protocol.fuzzing().faults = {"lose",    "delay",     "reorder",  "duplicate", "partition",
+                               "crash",   "cut",       "isolate",  "swizzle",   "clog",
+                               "corrupt", "slow_link", "throttle", "pause",     "clock"};
   protocol.fuzzing().timescale = milliseconds(20);
   return protocol;
 }

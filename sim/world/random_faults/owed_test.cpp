@@ -81,6 +81,24 @@ TEST_CASE("links that are slow for good, or cut one way without every protection
                    R"(, "config": {"check_quorum": false})"));
 }
 
+TEST_CASE("Raft owes progress beside a bad disk, unless links are cut one way as well") {
+  const std::string stalls = R"({"at": "1 s", "stall_disk": "leader"})";
+  CHECK(owes(stalls));
+  CHECK(owes(R"({"at": "1 s", "full_disk": "leader"})"));
+  CHECK_FALSE(owes(stalls, R"(, "config": {"check_disk": false})"));
+  CHECK_FALSE(owes(stalls + R"(, {"at": "1 s", "cut": {"from": "n1", "to": "n2"}})"));
+}
+
+TEST_CASE("progress is owed after changes of members if every set of voters keeps a majority") {
+  const std::string change = R"({"at": "1 s", "change_members": {"remove": ["n4", "n5"]}},
+                                {"at": "2 s", "crash": "n1"})";
+  CHECK(owes(change));
+  CHECK(owes(change + R"(, {"at": "1 s", "wipe": "n1", "for": "10 ms"})"));
+  CHECK_FALSE(owes(change + R"(, {"at": "1 s", "wipe": "n2", "for": "10 ms"})"));
+  CHECK_FALSE(owes(change + R"(, {"at": "1 s", "change_members": {"remove": "n3"}})"));
+  CHECK_FALSE(owes(change, R"(, "config": {"members": 2})"));
+}
+
 TEST_CASE("messages and disks slower than elections owe nothing") {
   CHECK(owes("", R"(, "network": {"latency": "20 ms"})"));
   CHECK_FALSE(owes("", R"(, "network": {"latency": "60 ms"})"));
@@ -97,7 +115,8 @@ TEST_CASE("bursts, clogs and throttles are undone by a heal or by their end, or 
   for (const std::string what :
        {R"("lose": "1/10")", R"("duplicate": "1/2")", R"("corrupt": "1/10")",
         R"("reorder": {"ratio": "1/2", "by": "10 ms"})", R"("delay": "50 ms")",
-        R"("clog": {"from": "n1", "to": "rest"})", R"("stall_disk": "n1")", R"("full_disk": "n1")",
+        R"("clog": {"from": "n1", "to": "rest"})", R"("stall_disk": "all")",
+        R"("full_disk": "all")",
         R"("throttle": {"who": "n1", "bandwidth": "1 Mbps"})"}) {
     CAPTURE(what);
     CHECK_FALSE(owes(R"({"at": "1 s", )" + what + "}"));
