@@ -42,9 +42,7 @@ void read_limits(Reader& config, lamport::Config& lamport) {
   lamport.max_bytes_in_flight = config.size("max_bytes_in_flight", lamport.max_bytes_in_flight);
 }
 
-}  // namespace
-
-lamport::Config read_lamport_config(Reader& config, std::uint32_t nodes) {
+lamport::Config read_log_config(Reader& config, std::uint32_t nodes, bool is_co_hosted) {
   lamport::Config lamport;
   if (config.choice("profile", {"lan", "wan"}, 0) == 1) lamport = wan();
   if (config.choice("mode", {"replicated", "multicast"}, 0) == 1) {
@@ -57,7 +55,7 @@ lamport::Config read_lamport_config(Reader& config, std::uint32_t nodes) {
   read_limits(config, lamport);
   lamport.keep_bytes = config.size("keep_bytes", 0);
   lamport.keep_for = config.duration("keep_for", {});
-  if (read_roster_settings(config, nodes).members == 0 &&
+  if (read_roster_settings(config, nodes).members == 0 && !is_co_hosted &&
       (config.has("keep_bytes") || config.has("keep_for")))
     config.fail(
         "'keep_bytes' and 'keep_for' need an explicit membership; set the number of members with "
@@ -68,6 +66,16 @@ lamport::Config read_lamport_config(Reader& config, std::uint32_t nodes) {
   if (const auto wrong = refusal(lamport); !wrong.empty()) config.fail(std::string(wrong));
   config.finish();
   return lamport;
+}
+
+}  // namespace
+
+lamport::Config read_lamport_config(Reader& config, std::uint32_t nodes) {
+  return read_log_config(config, nodes, false);
+}
+
+void check_co_hosted_lamport_config(Reader& config, std::uint32_t nodes) {
+  (void)read_log_config(config, nodes, true);
 }
 
 lamport::Config lamport_settings(const Scenario& scenario) {

@@ -9,6 +9,8 @@ namespace lockstep::sim {
 [[nodiscard]] ProtocolFormat lamport_format();
 
 [[nodiscard]] lamport::Config read_lamport_config(Reader& config, std::uint32_t nodes);
+// For a log that gets its members from a store, and so always allows retention limits.
+void check_co_hosted_lamport_config(Reader& config, std::uint32_t nodes);
 // From the text a Scenario keeps.
 [[nodiscard]] lamport::Config lamport_settings(const Scenario& scenario);
 

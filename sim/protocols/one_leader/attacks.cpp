@@ -8,15 +8,31 @@
 #include "sim/protocols/one_leader/watch.hpp"
 #include "sim/protocols/raft/attacks.hpp"
 #include "sim/protocols/sides.hpp"
+#include "sim/world/random_faults/draw_members.hpp"
+#include "sim/world/random_faults/lasting_faults.hpp"
 
 namespace lockstep::sim::one_leader {
 namespace {
+
+void draw_members_and_log(Sketch& sketch, Json& config) {
+  Dice& dice = sketch.dice;
+  Stage& stage = sketch.stage;
+  stage.members_change = stage.members_change_often = dice.one_in(3);
+  stage.disks_are_named = !sketch.owes || !stage.members_change;
+  if (stage.members_change && dice.one_in(2))
+    config["raft"]["members"] = dice.between(1, stage.nodes);
+  if (!dice.one_in(4)) config["write_every"] = dice.span(milliseconds(100), milliseconds(600));
+  Json& log = config["lamport"] = {{"sync", "100 ms"}};
+  if (dice.one_in(8)) log["mode"] = "multicast";
+  if (dice.one_in(3)) log["keep_bytes"] = dice.pick({"300 B", "2 KiB"});
+  if (dice.one_in(6)) log["keep_for"] = dice.span(milliseconds(500), seconds(4));
+}
 
 void draw_settings(Sketch& sketch) {
   Dice& dice = sketch.dice;
   Json& config = sketch.scenario["config"];
   config["leads"] = dice.one_in(4) ? "election" : "all";
-  config["level"] = dice.pick({2, 3});
+  config["level"] = dice.pick({raft::naming_level, raft::fencing_level, raft::newest_level});
   config["follower_reads"] = !dice.one_in(3);
   config["raft"] = {
       {"members", sketch.stage.nodes}, {"election_timeout", "100..200 ms"}, {"heartbeat", "40 ms"}};
@@ -25,9 +41,8 @@ void draw_settings(Sketch& sketch) {
   config["advanced_bully"] = {
       {"profile", "lan"},
       {"quorum", sketch.stage.nodes >= 4 && dice.one_in(2) ? "byzantine" : "majority"}};
-  config["lamport"] = {{"sync", "100 ms"}};
+  draw_members_and_log(sketch, config);
   sketch.stage.beat = milliseconds(dice.pick({200, 1000}));  // the store's, or the election's
-  sketch.guarded = false;
   const Duration longest = milliseconds(sketch.owes ? 8 : 80);
   sketch.scenario["network"] = {{"latency", draw_latency_up_to(dice, longest)},
                                 {"wire", dice.one_in(8)}};
@@ -77,12 +92,13 @@ void draw_orders(Sketch& sketch) {
 void draw_workload(Sketch& sketch) {
   draw_orders(sketch);
   if (sketch.dice.one_in(4)) draw_backlog(sketch);
-  if (sketch.dice.one_in(4)) draw_lasting_fault(sketch, {"act_audited", "post"}, write_owed);
+  if (can_lose_a_node(sketch) && !sketch.stage.members_change && sketch.dice.one_in(3))
+    return draw_loss_during_changes(sketch);
+  if (sketch.dice.one_in(3)) draw_lasting_fault(sketch, {"act_audited", "post"}, write_owed);
 }
 
 std::optional<Duration> owes(const Scenario& scenario, const Harms& harms) {
-  if (harms.one_way) return std::nullopt;
-  return raft_attacks().owes(side_of(scenario, "raft"), harms);
+  return raft_attacks().owes(service_scenario(scenario, "raft"), harms);
 }
 
 void expect_one_steady_leader(Sketch& sketch) {
@@ -98,14 +114,19 @@ void expect_one_steady_leader(Sketch& sketch) {
 // One after the other: the store elects, the elected member finds that it does not reach the store,
 // the election replaces that member, and the message log follows.
 std::optional<Duration> write_owed(const Scenario& scenario, const Harms& harms) {
-  Scenario store_alone = side_of(scenario, "raft");
+  Scenario store_alone = service_scenario(scenario, "raft");
   store_alone.workload.clients = 0;
   const auto store = raft_attacks().owes(store_alone, harms);
+  // With other voters, the election's quorum is not known before the run.
+  if (has_fault<ChangeMembers>(scenario) || has_fault<Wipe>(scenario) ||
+      plan_of(scenario).store.members != scenario.nodes)
+    return std::nullopt;
   const auto election = action_owed(side_of(scenario, "advanced_bully"), harms);
   if (!store || !election ||
       !majority_goes_on(scenario, harms.nodes.size() + harms.somebody + harms.spoilt))
     return std::nullopt;
   const Plan plan = plan_of(scenario);
+  if (plan.messages.mode == lamport::Mode::multicast) return std::nullopt;
   return *store + leadership::StoreContact(plan.store.raft, plan.election).timeout() + *election +
          lamport_patience(plan.messages);
 }
@@ -125,18 +146,23 @@ Attacks attacks() {
           [](const Scenario& scenario) {
             const Plan plan = plan_of(scenario);
             // Most of such a run is the wait.
-            return scenario.seed % 4 == 0 ? longest_apart(plan) : lamport_patience(plan.messages);
+            if (scenario.seed % 8 == 0) return longest_apart(plan);
+            return plan.joint.write_every > Duration(0) ? longest_outage(plan, scenario.nodes)
+                                                        : lamport_patience(plan.messages);
           },
       .owes = owes,
       .timely_links = TimelyLinks{.longest_delay = milliseconds(25),
                                   .elected_within = seconds(15),
                                   .observed_for = seconds(5),
-                                  .adjust = expect_one_steady_leader}};
+                                  .adjust = expect_one_steady_leader},
+      .outlives_bad_disks = true};
   for (const char* verb : {"campaign", "transfer_leadership", "hand_over"})
     all.survives.push_back(told(verb));
-  for (const char* witness :
-       {"backed_up", "refounded", "members_changed", "read_by_lease", "kept_silent", "wiped",
-        "start_refused", "bit_flipped", "misdirected"})
+  for (const FaultKind& kind : usual({"flip", "misdirect"})) all.survives.push_back(kind);
+  for (const FaultKind& kind : faults_of_members()) {
+    if (kind.name != std::string_view("name_members")) all.survives.push_back(kind);
+  }
+  for (const char* witness : {"backed_up", "refounded", "read_by_lease", "kept_silent"})
     all.unreachable.push_back({witness, "covered by fuzzing the raft protocol"});
   return all;
 }

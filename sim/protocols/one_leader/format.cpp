@@ -17,19 +17,21 @@ JointSettings read_joint(Reader& config) {
   joint.leads_all = config.choice("leads", {"all", "election"}, 0) == 0;
   joint.follower_reads = config.boolean("follower_reads", false);
   joint.level = static_cast<std::uint32_t>(
-      config.integer("level", joint.level, raft::naming_level, raft::fencing_level));
+      config.integer("level", joint.level, raft::naming_level, raft::newest_level));
+  joint.write_every = config.duration("write_every", {});
   return joint;
 }
 
 void read_parts(Reader& config, std::uint32_t nodes) {
   read_joint(config);
-  for (const ProtocolFormat& side : {raft_format(), advanced_bully_format(), lamport_format()}) {
+  ProtocolFormat log = lamport_format();
+  log.read_config = check_co_hosted_lamport_config;
+  for (const ProtocolFormat& side : {raft_format(), advanced_bully_format(), log}) {
     Reader part = config.object(side.name);
     side.read_config(part, nodes);
-    const auto members = part.take("members");
-    if (members && (side.name != "raft" || members->integer(0, nodes) != nodes))
-      members->fail_at_key("in this protocol all nodes are permanent members; leave it out");
-    for (const char* key : {"named", "consent_every", "mode"}) {
+    if (const auto members = part.take("members"); members && side.name != "raft")
+      members->fail_at_key("the store decides who the members are; set config.raft.members");
+    for (const char* key : {"named", "consent_every"}) {
       if (const auto value = part.take(key))
         value->fail_at_key("only the protocol " + side.name + " supports this key; leave it out");
     }
@@ -39,13 +41,22 @@ void read_parts(Reader& config, std::uint32_t nodes) {
 
 }  // namespace
 
+Scenario service_scenario(const Scenario& scenario, const char* service) {
+  Scenario alone = side_of(scenario, service);
+  Json config = Json::parse(alone.config);
+  config["members"] =
+      Json::parse(scenario.config).value("raft", Json::object()).value("members", scenario.nodes);
+  alone.config = config.dump();
+  return alone;
+}
+
 Plan plan_of(const Scenario& scenario) {
   const Document document = Document::from_text(scenario.file, scenario.config);
   Reader config(document);
-  Plan plan{read_joint(config), server_config(side_of(scenario, "raft")),
+  Plan plan{read_joint(config), server_config(service_scenario(scenario, "raft")),
             advanced_bully_settings(side_of(scenario, "advanced_bully")),
-            lamport_settings(side_of(scenario, "lamport"))};
-  plan.store.members = scenario.nodes;
+            lamport_settings(service_scenario(scenario, "lamport"))};
+  plan.store.raft.asks_consent = true;
   return plan;
 }
 
@@ -56,8 +67,7 @@ ProtocolFormat format() {
   all.read_setup = [](Reader& setup, std::uint32_t) { setup.finish(); };
   all.judge_parts = nullptr;
   all.measures = true;
-  all.changes_members = false;
-  all.outlives_disks = nullptr;
+  all.outlives_disks = [](const Scenario&) { return true; };
   all.server_keys.clear();
   all.verbs = {
       "campaign", "transfer_leadership", "snapshot",  "hand_over", "act", "act_late", "post",
@@ -66,14 +76,15 @@ ProtocolFormat format() {
       united(united(all.messages, advanced_bully_format().messages), lamport_format().messages);
   all.messages = united(
       all.messages, {{"passed_on", {"ticket"}}, {"passed_back", {"ticket"}}, {"leads_log", {}}});
-  all.witnesses = united(all.witnesses, {"action_taken", "token_refused", "values_taken_over",
-                                         "read_at_follower", "progress_despite_fault"});
-  all.rules = united(
-      united(all.rules, lamport_format().rules),
-      {"older token accepted", "guarded value lost", "stale read", "leaders apart", "no progress"});
+  all.witnesses =
+      united(all.witnesses, {"action_taken", "token_refused", "values_taken_over",
+                             "read_at_follower", "progress_despite_fault", "messages_dropped"});
+  all.rules = united(united(all.rules, lamport_format().rules),
+                     {"older token accepted", "guarded value lost", "stale read", "leaders apart",
+                      "no progress", "leases overlap", "service unavailable", "change stuck"});
   all.liveness_rules =
       united(united(advanced_bully_format().liveness_rules, lamport_format().liveness_rules),
-             {"leaders apart"});
+             {"leaders apart", "service unavailable", "change stuck"});
   all.state.push_back({"elected", StateField::Kind::nodes});
   all.state.push_back({"log_leader", StateField::Kind::nodes});
   all.state.push_back({"messages"});

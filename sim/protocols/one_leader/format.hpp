@@ -1,5 +1,5 @@
 // The scenario format of the store, the election and the message log on the same nodes: config has
-// a part for each, and says how they are joined. All nodes are members, for good.
+// a part for each, and says how they are joined. The store decides who the members are.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +15,7 @@ struct JointSettings {
   bool leads_all = true;
   bool follower_reads = false;
   std::uint32_t level = raft::fencing_level;  // at first
+  Duration write_every = {};                  // 0: no ServiceClients
   friend bool operator==(const JointSettings&, const JointSettings&) = default;
 };
 
@@ -27,5 +28,7 @@ struct Plan {
 
 [[nodiscard]] ProtocolFormat format();
 [[nodiscard]] Plan plan_of(const Scenario& scenario);
+// The scenario as that service alone would have it, with the store's initial members.
+[[nodiscard]] Scenario service_scenario(const Scenario& scenario, const char* service);
 
 }  // namespace lockstep::sim::one_leader

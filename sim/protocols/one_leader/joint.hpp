@@ -13,7 +13,8 @@
 
 namespace lockstep::sim::one_leader {
 
-// A request to another member's store, and its reply.
+// A request to another member's store, and its reply. With a raft::Consent, PassedOn is instead the
+// question or the answer of a ConsentPoll.
 struct PassedOn {
   kv::Ticket ticket;  // echoed; 0: no reply is wanted
   kv::Request request;

@@ -28,15 +28,19 @@ std::vector<NodeId> all_nodes(std::uint32_t count) {
   return nodes;
 }
 
+// The ticket of a poll's answer consists of these bits. That of its question is 0.
+constexpr std::uint64_t poll_answer = 1, election_consents = 2, messages_consent = 4;
+
 }  // namespace
 
-Member::Member(NodeId self, const Scenario& scenario, const Plan& plan, std::uint64_t seed)
+Member::Member(NodeId self, const Scenario& scenario, const Plan& plan, std::uint64_t seed,
+               std::uint32_t wiped)
     : settings_(plan.joint),
-      three_(
-          {kv::Replica(raft_member(self, 0, scenario.nodes), plan.store, seed)},
-          Guests({advanced_bully::AdvancedBully(simulated_keyring(scenario, self), scenario.nodes,
-                                                plan.election, mix_seed(seed, 1))},
-                 {lamport::Lamport(self, scenario.nodes, plan.messages, mix_seed(seed, 2))})),
+      three_({kv::Replica(raft_member(self, wiped, scenario.nodes), plan.store, seed)},
+             Guests({advanced_bully::AdvancedBully(simulated_keyring(scenario, self),
+                                                   raft_member(self, wiped, scenario.nodes).folder,
+                                                   plan.election, mix_seed(seed, 1))},
+                    {lamport::Lamport(raft_member(self, wiped, scenario.nodes), plan.messages)})),
       client_(self, all_nodes(scenario.nodes),
               {.backoff_high = milliseconds(100),
                .pipeline = 64,
@@ -46,7 +50,8 @@ Member::Member(NodeId self, const Scenario& scenario, const Plan& plan, std::uin
       contact_(plan.store.raft, plan.election),
       barrier_(plan.store.raft.heartbeat, kv::Ticket(seed >> 3)),
       of_client_(seed >> 3),
-      last_id_(own_ids | seed >> 3) {}
+      last_id_(own_ids | seed >> 3),
+      has_log_leader_(plan.messages.mode == lamport::Mode::replicated) {}
 
 Member::Request Member::of_store(kv::Request request) {
   return Request(std::in_place_index<0>, std::move(request));
@@ -79,6 +84,8 @@ void Member::step(Instant now, const Event<Alphabet>& event, Out& out) {
     step_joint(turn, JointSide::event(event, told).value());
   }
   if (told[0]) run_audited(turn, *told[0]);
+  follow_roster();
+  poll(turn);
   tend_contact(turn);
   lead(turn);
   tend_reads(turn);
@@ -107,6 +114,8 @@ void Member::step_joint(Turn turn, const Event<JointAlphabet>& event) {
     const auto* asked = std::get_if<PassedOn>(&received->message);
     if (asked == nullptr)
       return hear(turn, received->from, std::get<PassedBack>(received->message));
+    if (const auto* change = std::get_if<raft::Consent>(&asked->request))
+      return hear_poll(turn, received->from, asked->ticket, *change);
     askers_[order(of_store(asked->request))] = {received->from, asked->ticket};
   } else if (const auto* told = std::get_if<Requested<Order>>(&event)) {
     act(turn, told->request.deed);
@@ -222,6 +231,47 @@ void Member::run_audited(Turn turn, RecordSeq durable) {
     step_client(turn, Requested<kv::Operation>{audited_.front().id, audited_.front().guard});
 }
 
+void Member::follow_roster() {
+  const raft::Raft& raft = store().machine.raft();
+  if (raft.roster_number() <= followed_) return;
+  followed_ = raft.roster_number();
+  if (raft.level() >= raft::fencing_level) order(of_election(advanced_bully::Upgraded{}));
+  order(of_election(raft.roster()));
+  order(of_messages(raft.roster()));
+}
+
+void Member::poll(Turn turn) {
+  const auto change = poll_.question(turn.now, store().machine.raft());
+  if (!change) return;
+  for (const NodeId other : store().machine.raft().members()) {
+    if (other != self()) ask(turn, other, {{}, *change});
+  }
+  count_consent(self(), *change, consent_to(turn.now, *change));
+}
+
+ServiceConsent Member::consent_to(Instant now, const raft::Consent& step) const {
+  const auto consents = [&](const auto& service) {
+    return service.roster().number == RosterNumber(step.after.value()) &&
+           service.consents(now, step.voters);
+  };
+  return {consents(election().machine), consents(messages().machine)};
+}
+
+void Member::hear_poll(Turn turn, NodeId from, kv::Ticket ticket, const raft::Consent& step) {
+  if (const std::uint64_t bits = ticket.value(); (bits & poll_answer) != 0) {
+    return count_consent(from, step,
+                         {(bits & election_consents) != 0, (bits & messages_consent) != 0});
+  }
+  const ServiceConsent own = consent_to(turn.now, step);
+  const kv::Ticket answer(poll_answer | (own.election ? election_consents : 0) |
+                          (own.messages ? messages_consent : 0));
+  ask(turn, from, {answer, step});
+}
+
+void Member::count_consent(NodeId from, const raft::Consent& step, ServiceConsent answer) {
+  if (poll_.answered(from, step, answer, store().machine.raft().roster())) order(of_store(step));
+}
+
 void Member::tend_contact(Turn turn) {
   const auto seen = leadership::view_of(store().machine.raft(), !token(turn.now).none());
   if (contact_.look(turn.now, seen)) ask(turn, seen.leader, {of_contact, kv::AskReadIndex{}});
@@ -240,6 +290,7 @@ void Member::lead(Turn turn) {
   seen.may_lead = seen.may_lead && election().machine.is_able(turn.now);
   if (one_leader_.claims_store(turn.now, seen))
     ask(turn, seen.store, {{}, kv::TransferLeadership{self()}});
+  if (!has_log_leader_) return;
   if (const auto next = one_leader_.appointed(turn.now, seen);
       std::exchange(appointed_, next) != next)
     order(of_messages(lamport::Appoint{next}));

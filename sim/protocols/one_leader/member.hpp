@@ -19,6 +19,7 @@
 #include "core/leadership/one_leader.hpp"
 #include "core/leadership/store_contact.hpp"
 #include "core/leadership/token_agent.hpp"
+#include "sim/protocols/one_leader/consent_poll.hpp"
 #include "sim/protocols/one_leader/format.hpp"
 #include "sim/protocols/one_leader/joint.hpp"
 
@@ -52,7 +53,8 @@ class Member {
   using Out = Effects<Alphabet>;
   using Request = Three::Alphabet::Request;
 
-  Member(NodeId self, const Scenario& scenario, const Plan& plan, std::uint64_t seed);
+  Member(NodeId self, const Scenario& scenario, const Plan& plan, std::uint64_t seed,
+         std::uint32_t wiped = 0);
 
   void step(Instant now, const Event<Alphabet>& event, Out& out);
 
@@ -100,6 +102,11 @@ class Member {
   void act(Turn turn, Deed deed);
   void acted(Turn turn, RequestId id, const kv::ClientReply& reply);
   void run_audited(Turn turn, RecordSeq durable);
+  void follow_roster();
+  void poll(Turn turn);
+  [[nodiscard]] ServiceConsent consent_to(Instant now, const raft::Consent& step) const;
+  void hear_poll(Turn turn, NodeId from, kv::Ticket ticket, const raft::Consent& step);
+  void count_consent(NodeId from, const raft::Consent& step, ServiceConsent answer);
   void tend_contact(Turn turn);
   void lead(Turn turn);
   bool takes_read(Turn turn, const Event<Three::Alphabet>& event);
@@ -124,6 +131,9 @@ class Member {
   std::deque<Audited> audited_;
   Vitals vitals_;
   bool is_hindered_ = false;  // as the election was told
+  RosterNumber followed_;
+  ConsentPoll poll_;
+  bool has_log_leader_;
 };
 
 }  // namespace lockstep::sim::one_leader

@@ -5,6 +5,7 @@
 #include "sim/protocols/advanced_bully/hospital.hpp"
 #include "sim/protocols/advanced_bully/rules.hpp"
 #include "sim/protocols/one_leader/attacks.hpp"
+#include "sim/protocols/one_leader/service_clients.hpp"
 #include "sim/protocols/one_leader/watch.hpp"
 #include "sim/protocols/raft/adaptor.hpp"
 #include "sim/protocols/sides.hpp"
@@ -17,22 +18,27 @@ struct OneLeaderProtocol {
   using Client = RaftProtocol::Client;
   using Config = one_leader::Plan;
   using Watch = one_leader::Watch;
+  using Operator = one_leader::ServiceClients;
   using Alphabet = Machine::Alphabet;
   static constexpr bool has_clients = true;
-  static constexpr HookSet hooks = {Hook::field,     Hook::flaw_in,    Hook::disturbed,
-                                    Hook::take_news, Hook::needs_room, Hook::hears_full_disk};
+  static constexpr HookSet hooks = {Hook::field,     Hook::flaw_in,     Hook::disturbed,
+                                    Hook::take_news, Hook::needs_room,  Hook::hears_full_disk,
+                                    Hook::wiped,     Hook::clock_tells, Hook::cluster_operator};
 
   static Config config(const Scenario& scenario) { return one_leader::plan_of(scenario); }
-  static Machine make(NodeId node, const Scenario& scenario, const Config& plan,
-                      std::uint64_t seed) {
-    return {node, scenario, plan, seed};
+  static Machine make(NodeId node, const Scenario& scenario, const Config& plan, std::uint64_t seed,
+                      std::uint32_t wiped = 0) {
+    return {node, scenario, plan, seed, wiped};
   }
   static std::vector<std::vector<Alphabet::Record>> initial_records(const Scenario& scenario) {
-    raft::Configuration first = first_members(scenario.nodes, scenario.nodes);
-    first.level = config(scenario).joint.level;
+    const Config plan = config(scenario);
+    raft::Configuration first = first_members(plan.store.members, scenario.nodes);
+    first.level = plan.joint.level;
     const std::vector<Alphabet::Record> disk{
         Machine::Three::Alphabet::Record(raft::founding_record(first))};
-    return {scenario.nodes, disk};
+    std::vector disks(plan.store.members, disk);
+    disks.resize(scenario.nodes);
+    return disks;
   }
   static std::string flaw_in(const std::vector<Alphabet::Record>& records) {
     using Guests = Machine::Guests::Alphabet;
@@ -43,7 +49,7 @@ struct OneLeaderProtocol {
     return flaw.empty() ? lamport::flaw_in(PairSide<Guests, 1>::records(guests)) : flaw;
   }
 
-  // Each machine answers its own requests, and Member refuses orders.
+  // The store and the election answer their own requests, and Member refuses orders.
   static constexpr bool hears_full_disk = true;
   static bool needs_room(const Alphabet::Message& message) {
     const auto* three = std::get_if<0>(&message);
@@ -53,7 +59,13 @@ struct OneLeaderProtocol {
     if (const auto* election = std::get_if<0>(&guest)) return is_bulk(*election);
     return lamport::needs_room(std::get<1>(guest));
   }
-  static std::optional<Alphabet::Reply> busy(const Alphabet::Request&) { return std::nullopt; }
+  static std::optional<Alphabet::Reply> busy(const Alphabet::Request& request) {
+    const auto* const of_log = std::get_if<1>(std::get_if<1>(std::get_if<0>(&request)));
+    const auto* const post = std::get_if<lamport::Post>(of_log);
+    if (post == nullptr) return std::nullopt;
+    return Alphabet::Reply(std::in_place_index<0>, std::in_place_index<1>, std::in_place_index<1>,
+                           lamport::Busy{{}, post->origin.sequence});
+  }
 
   static RoleView role(const Machine& member) { return RaftProtocol::role(member.store().machine); }
   static std::string field(const Machine& member, const std::string& name) {

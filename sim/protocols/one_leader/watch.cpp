@@ -35,8 +35,10 @@ bool sees_leaders_apart(const Member* member) {
   const NodeId elected = member->election().machine.leader(), leader = store.raft().leader();
   if (elected == nobody || leader == nobody || store.raft().level() < raft::fencing_level)
     return false;
-  return leader != elected || (store.store().guarded().taken_over().ended &&
-                               member->messages().machine.leader() != elected);
+  const lamport::Lamport& log = member->messages().machine;
+  const bool is_multicast = log.role() == "member";
+  return leader != elected ||
+         (store.store().guarded().taken_over().ended && !is_multicast && log.leader() != elected);
 }
 
 }  // namespace
@@ -50,31 +52,38 @@ Watch::Watch(const Scenario& scenario, const Plan& plan)
     : leads_all_(plan.joint.leads_all),
       patience_(longest_apart(plan)),
       store_(scenario, plan.store),
-      log_(side_of(scenario, "lamport")),
+      log_(service_scenario(scenario, "lamport")),
       acts_(scenario, "act_audited", write_owed),
       posts_(scenario, "post", write_owed),
-      seen_(scenario.nodes) {}
+      seen_(scenario.nodes),
+      leases_(side_of(scenario, "advanced_bully")),
+      availability_(plan, scenario.nodes) {}
 
-void Watch::started(Instant now, NodeId node, const std::vector<Alphabet::Record>& durable) {
+void Watch::started(Instant now, NodeId node, const std::vector<Alphabet::Record>& durable,
+                    std::uint32_t wiped) {
   using Three = Member::Three::Alphabet;
   const auto records = PairSide<Alphabet, 0>::records(durable);
   seen_[node.value() - 1] = {};
-  store_.started(now, node, PairSide<Three, 0>::records(records));
-  log_.started(
-      now, node,
-      PairSide<Member::Guests::Alphabet, 1>::records(PairSide<Three, 1>::records(records)));
+  store_.started(now, node, PairSide<Three, 0>::records(records), wiped);
+  log_.started(now, node,
+               PairSide<Member::Guests::Alphabet, 1>::records(PairSide<Three, 1>::records(records)),
+               wiped);
 }
 
-void Watch::stepped(Instant now, NodeId node, const Member& member, const Event<Alphabet>&,
+void Watch::stepped(Instant now, NodeId node, const Member& member, const Event<Alphabet>& event,
                     const Effects<Alphabet>& effects) {
   Seen& seen = seen_[node.value() - 1];
+  if (const auto* sampled = std::get_if<Sampled>(&event)) seen.is_full = sampled->vitals.disk_full;
+  seen.clock = clock_;
+  note_lease(now, node, member.election().machine);
+  note_roster(member.store().machine.raft());
   const auto& store = member.store();
   const auto& log = member.messages();
   if (std::exchange(seen.store_steps, store.steps) != store.steps)
     store_.stepped(now, node, store.machine, store.heard, store.said);
   if (std::exchange(seen.log_steps, log.steps) != log.steps) {
     log_.stepped(now, node, log.machine, log.heard, log.said);
-    note_posts(now, log.said);
+    note_posts(now, node, log.said);
   }
   if (std::exchange(seen.applied, store.machine.applied()) != store.machine.applied())
     actions_.applied(now, node, seen.applied, store.machine.store());
@@ -94,11 +103,26 @@ void Watch::stepped(Instant now, NodeId node, const Member& member, const Event<
   collect();
 }
 
-void Watch::note_posts(Instant now, const Effects<lamport::Alphabet>& effects) {
+void Watch::note_lease(Instant now, NodeId node, const advanced_bully::AdvancedBully& election) {
+  const auto until = election.lease_until();
+  if (!until || !election.may_act(clock_)) return leases_.lacks(now, node);
+  leases_.holds(now, node, election.epoch(), *until - clock_, violations());
+}
+
+// The services need time to follow each step of a membership change.
+void Watch::note_roster(const raft::Raft& store) {
+  if (store.roster_number() <= roster_.number) return;
+  voters_changed_ = voters_changed_ || roster_.is_joint();
+  roster_ = store.roster();
+  disturbed();
+}
+
+void Watch::note_posts(Instant now, NodeId node, const Effects<lamport::Alphabet>& effects) {
   for (const auto& effect : effects) {
     const auto* answer = std::get_if<Answer<lamport::Reply>>(&effect);
-    if (answer != nullptr && std::holds_alternative<lamport::Posted>(answer->reply))
-      posts_.succeeded(now);
+    if (answer == nullptr || !std::holds_alternative<lamport::Posted>(answer->reply)) continue;
+    posts_.succeeded(now);
+    availability_.posted(now, node);
   }
 }
 
@@ -109,6 +133,7 @@ void Watch::look_at(Instant now, NodeId node, const Member& member,
   } else if (const auto* done = std::get_if<ActionDone>(&notice)) {
     ++done_;
     acts_.succeeded(now);
+    availability_.acted(now);
     actions_.done(now, node, *done);
   } else if (std::holds_alternative<ActionFenced>(notice)) {
     ++fenced_;
@@ -129,11 +154,13 @@ void Watch::collect() {
 
 void Watch::crashed(Instant now, NodeId node, const Member& member) {
   store_.crashed(now, node, member.store().machine);
+  leases_.lacks(now, node);
   log_.crashed(now, node, member.messages().machine);
 }
 
 void Watch::disturbed() {
   log_.disturbed();
+  availability_.disturbed();
   apart_since_.reset();
 }
 
@@ -147,11 +174,30 @@ bool Watch::settled(const Cluster<Member>& cluster) const {
          log_.settled(machines_of(cluster, &Member::messages));
 }
 
+void Watch::judge_availability(Instant now, const Cluster<Member>& cluster) {
+  for (const EndpointSet& group : cluster.groups) {
+    Seats healthy;
+    Seats next;
+    for (const auto n : group) {
+      if (seen_[n].is_full) continue;
+      const raft::Raft& store = cluster.machines[n]->store().machine.raft();
+      healthy.push_back({store.self(), store.folder()});
+      if (auto change = store.wants_consent(seen_[n].clock)) next = std::move(change->voters);
+    }
+    std::ranges::sort(healthy);
+    availability_.judge(now, roster_, healthy, next, violations());
+  }
+}
+
 void Watch::judge_quiet(Instant now, const Cluster<Member>& cluster) {
   log_.judge_quiet(now, machines_of(cluster, &Member::messages));
   collect();
-  const auto apart =
-      std::find_if(cluster.machines.begin(), cluster.machines.end(), sees_leaders_apart);
+  judge_availability(now, cluster);
+  const std::vector<NodeId> members = roster_.nodes();
+  const auto apart = std::ranges::find_if(cluster.machines, [&](const Member* member) {
+    return sees_leaders_apart(member) &&
+           std::ranges::binary_search(members, member->election().machine.self());
+  });
   if (!leads_all_ || apart == cluster.machines.end()) return apart_since_.reset();
   if (!apart_since_) apart_since_ = now;
   if (now < *apart_since_ + patience_) return;
@@ -167,12 +213,16 @@ void Watch::judge_quiet(Instant now, const Cluster<Member>& cluster) {
 
 void Watch::finished(Instant now, const Cluster<Member>& cluster) {
   store_.finished(now, machines_of(cluster, &Member::store));
+  log_.finished(now, machines_of(cluster, &Member::messages));
   collect();
 }
 
 void Watch::add_witnesses(std::set<std::string>& witnesses) const {
   store_.add_witnesses(witnesses);
-  witnesses.erase("members_changed");  // an upgrade is a configuration, too
+  if (!voters_changed_) witnesses.erase("members_changed");  // an upgrade is a configuration, too
+  std::set<std::string> of_log;
+  log_.add_witnesses(of_log);
+  witnesses.insert(of_log.extract("messages_dropped"));
   if (done_ > 0) witnesses.insert("action_taken");
   if (acts_.has_judged() || posts_.has_judged()) witnesses.insert("progress_despite_fault");
   if (fenced_ > 0) witnesses.insert("token_refused");
@@ -192,6 +242,8 @@ void Watch::list_checks(CheckList& checks) const {
   log_.list_checks(checks);
   checks.remove("happened-before");  // the log's checker does not see the messages here
   (posts_.is_asked() && !acts_.has_judged() ? posts_ : acts_).list_checks(checks);
+  availability_.list_checks(checks);
+  if (!leases_.judges()) checks.remove("leases overlap");  // the election does not promise it then
   if (!leads_all_) {
     checks.remove("leaders apart");
   } else if (apart_since_) {

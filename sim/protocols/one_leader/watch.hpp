@@ -1,6 +1,6 @@
 // What the simulator watches where three machines share nodes: the store and the message log as if
-// each were alone, actions under tokens, and that one leads all three in the end. The election
-// hears nothing of the other two, and is judged in its own scenarios.
+// each were alone, actions under tokens, and that one leads all three in the end. Of the election's
+// own rules, only "leases overlap" is checked here.
 #pragma once
 
 #include <cstdint>
@@ -10,8 +10,10 @@
 #include <utility>
 #include <vector>
 
+#include "sim/protocols/advanced_bully/leases.hpp"
 #include "sim/protocols/advanced_bully/progress.hpp"
 #include "sim/protocols/lamport/watch.hpp"
+#include "sim/protocols/one_leader/availability.hpp"
 #include "sim/protocols/one_leader/member.hpp"
 #include "sim/protocols/one_leader/rules.hpp"
 #include "sim/protocols/raft/watch.hpp"
@@ -25,7 +27,9 @@ class Watch {
 
   Watch(const Scenario& scenario, const Plan& plan);
 
-  void started(Instant now, NodeId node, const std::vector<Alphabet::Record>& durable);
+  void started(Instant now, NodeId node, const std::vector<Alphabet::Record>& durable,
+               std::uint32_t wiped = 0);
+  void clock_tells(Instant told) { clock_ = told; }
   void stepped(Instant now, NodeId node, const Member& member, const Event<Alphabet>& event,
                const Effects<Alphabet>& effects);
   void crashed(Instant now, NodeId node, const Member& member);
@@ -48,10 +52,15 @@ class Watch {
     std::uint64_t store_steps = 0, log_steps = 0;
     raft::LogIndex applied;
     std::string leads;  // what, in words
+    Instant clock;      // at its latest step
+    bool is_full = false;
   };
 
   void look_at(Instant now, NodeId node, const Member& member, const JointAlphabet::Notice& notice);
-  void note_posts(Instant now, const Effects<lamport::Alphabet>& effects);
+  void note_posts(Instant now, NodeId node, const Effects<lamport::Alphabet>& effects);
+  void note_lease(Instant now, NodeId node, const advanced_bully::AdvancedBully& election);
+  void note_roster(const raft::Raft& store);
+  void judge_availability(Instant now, const Cluster<Member>& cluster);
   void collect();
 
   const bool leads_all_;
@@ -64,6 +73,11 @@ class Watch {
   std::optional<Instant> apart_since_;  // in the quiet
   std::string news_;
   std::uint64_t done_ = 0, fenced_ = 0, follower_reads_ = 0;
+  LeaseWatch leases_;
+  AvailabilityRules availability_;
+  Instant clock_;  // of the node that takes a step
+  Roster roster_;  // the newest that is committed
+  bool voters_changed_ = false;
 };
 
 // How long the leaders may be apart where nothing is disturbed.
