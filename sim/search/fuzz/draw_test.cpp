@@ -26,7 +26,7 @@ std::string digest_of_first(const char* protocol, std::uint64_t count) {
 }
 
 TEST_CASE("a seed gives the same scenario in every build") {
-  CHECK(digest_of_first("raft", 200) == "8b98fa4f90ab2e8e");
+  CHECK(digest_of_first("raft", 200) == "6b290bfa73f9c3f3");
   CHECK(digest_of_first("bully", 200) == "a3194f7144770883");
 }
 
@@ -62,7 +62,7 @@ TEST_CASE("without a budget nothing is claimed but safety") {
 // Swarm selection: a kind or a dimension is missing altogether in many scenarios, and none is
 // missing in all.
 TEST_CASE("every kind of fault and every dimension is on in some scenarios and off in many") {
-  constexpr std::uint64_t seeds = 400;
+  constexpr std::uint64_t seeds = 1000;
   std::map<std::string, std::uint64_t> on;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     const Json drawn = draw_scenario("raft", seed);

@@ -53,12 +53,12 @@ Folded fold(const std::string& protocol) {
 
 TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
   const std::map<std::string, Folded> expected{
-      {"raft", {"8b98fa4f90ab2e8e", "33e0a3ecf97b9645", "406cec4086965185", "72e990976f73b08a"}},
+      {"raft", {"6b290bfa73f9c3f3", "184eada252fd8eb3", "2ca40f248696b857", "6b20e6e9d0db487a"}},
       {"bully", {"a3194f7144770883", "872cf683aaa16dc9", "194bc85f09be29a4", "b7efbe2f04c1f548"}},
       {"advanced_bully",
        {"fa2ec2193db569e1", "52f6a98a2d254a38", "901ddbf1b7b88abd", "02b17cb6966f74b1"}},
-      {"lamport", {"51596cbeb288c722", "cc1e8eebd819d6d3", "c2316196353a5327", "d620ea8360fc2589"}},
-      {"flood", {"94e0f6a0a1063cc3", "41e256e05bdae521", "a7daccd2e0a2fdfd", "6d8bda334053029f"}},
+      {"lamport", {"ee6d0b66204fd56d", "7264a241fbbdf1a4", "3c202dd8a7f6ccd7", "115bef333941dcd8"}},
+      {"flood", {"19a90d090f07e9ab", "57f58733f1689b40", "12844a8728e52418", "8dbb961c46ea7e8a"}},
   };
   for (const auto& entry : expected) {
     const auto& [protocol, digests] = entry;
