@@ -69,6 +69,7 @@ void Node::serve(Turn& turn, RequestId id, const Request& request) {
                           config_.level = std::max(config_.level, reached.level);
                           for (auto& one : hosted_) one.second.replica.reach(level());
                           if (level() >= one_store_level) router_.use_relays(self_);
+                          router_.reach(level());
                         },
                         [&](const AwaitChanges& asked) { await_changes(turn, id, asked); },
                         [&](const Roster& roster) { router_.know(roster.nodes()); },

@@ -13,12 +13,12 @@ bool is_call_of(const Call& call) {
 }
 
 // The calls between leaders, which may be carried out twice. A client tries another node itself.
-bool is_relayable(const Call& call) {
+bool is_relayable(const Call& call, std::uint32_t level) {
   if (const auto* read = std::get_if<ReadMap>(&call)) return read->is_fresh;
-  return is_call_of<Tick, ReadClock, AskUsage, CheckFence, CheckLock>(call) ||
-         is_call_of<Prepare, Commit, Inquire>(call) ||
-         is_call_of<Take, Recall, Lend, ReadPiece, Freeze, Publish, Drop>(call) ||
-         is_call_of<Weigh, Place, AskPlace>(call);
+  if (is_call_of<Tick, ReadClock, AskUsage, Take, Recall, Drop>(call)) return true;
+  return level >= raft::redundancy_level &&
+         is_call_of<Prepare, Commit, Inquire, CheckFence, CheckLock, Lend, ReadPiece, Freeze,
+                    Publish, Weigh, Place, AskPlace>(call);
 }
 
 }  // namespace
@@ -30,7 +30,8 @@ Router::Router(const Config& config, std::uint64_t seed)
       random_(seed),
       // An answer to an earlier incarnation must not be taken for one to this.
       map_ticket_(random_.below(std::uint64_t{1} << 62)),
-      last_(map_ticket_) {
+      last_(map_ticket_),
+      level_(config.level) {
   know(config.nodes);
   check(!config.map_members.empty(), "a router knows whom to ask for the map");
   groups_[map_group] = {config.map_members, config.map_members.front()};
@@ -49,7 +50,7 @@ Ticket Router::add(Call call, Instant deadline) {
 }
 
 Ticket Router::call(Instant now, Call call, Out& out, Duration after) {
-  const bool may_relay = self_ != nobody && is_relayable(call);
+  const bool may_relay = self_ != nobody && is_relayable(call, level_);
   const Ticket ticket = add(std::move(call), now + after + patience_);
   if (may_relay) open_.at(ticket).may_relay = true;
   if (after > Duration())

@@ -42,6 +42,8 @@ class Router {
   [[nodiscard]] Ticket call_directly(Instant now, Call call, Out& out);
   // REQUIRES: the cluster has reached one_store_level.
   void use_relays(NodeId self) { self_ = self; }
+  // From raft::redundancy_level on, the calls of transactions and moves are relayed too.
+  void reach(std::uint32_t level) { level_ = level; }
   void cancel(Ticket ticket);
   [[nodiscard]] bool is_open(Ticket ticket) const { return open_.contains(ticket); }
   // Continues an open call as another one with the same destination. Either may be answered.
@@ -118,6 +120,7 @@ class Router {
   std::optional<Instant> map_asked_;
   std::uint64_t map_reads_ = 0;
   NodeId self_;  // nobody until relays are used
+  std::uint32_t level_;
 };
 
 }  // namespace lockstep::groups

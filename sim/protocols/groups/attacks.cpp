@@ -206,6 +206,7 @@ bool goes_on(const Scenario& scenario, std::size_t lost) {
 
 // A move is some dozen calls one after another, and a transaction may have to be given up first.
 std::optional<Duration> owes(const Scenario& scenario, const Harms& harms) {
+  if (harms.one_way && plan_of(scenario).node.level < raft::redundancy_level) return std::nullopt;
   if (!goes_on(scenario, lost_or_wiped(scenario, harms))) return std::nullopt;
   const auto one_call = of_raft().owes(side_of(scenario, "raft"), harms);
   if (!one_call) return std::nullopt;
