@@ -9,6 +9,7 @@
 
 #include "core/advanced_bully/records.hpp"
 #include "core/base/digest.hpp"
+#include "core/leadership/imported_values.hpp"
 #include "core/leadership/store_contact.hpp"
 #include "core/raft/configuration.hpp"
 #include "core/text/to_text.hpp"
@@ -168,16 +169,8 @@ void Election::reach(std::uint32_t level) {
   if (!is_below_fencing_level_) order(advanced_bully::Upgraded{});
 }
 
-// The imports of a quorum of the old voters include every acknowledged value.
-bool Election::store_has_values() const {
-  const Roster& roster = machine().roster();
-  return imports_.ended ||
-         (roster.is_joint() &&
-          advanced_bully::Lists(machine_config_, roster).is_old_quorum(imports_.from, {}));
-}
-
 ReconfigurationVote Election::opinion(RosterNumber roster, const Seats& next) {
-  const bool copies = !store_has_values();
+  const bool copies = !leadership::store_has_values(imports_, machine_config_, machine().roster());
   const bool consents =
       copies ? machine().consents(now(), next) : machine().consents_without_values(now(), next);
   ReconfigurationVote said{ServiceId::election, machine().roster().number == roster && consents, 0,

@@ -67,7 +67,6 @@ class Election final : public ServiceDriver<advanced_bully::AdvancedBully> {
   [[nodiscard]] bool fills_disk(const advanced_bully::Message& message) const override;
   // Why that of some of these is not there; empty: all are.
   [[nodiscard]] std::string read_keys(const Seats& of);
-  [[nodiscard]] bool store_has_values() const;
   void open_audit(const std::vector<advanced_bully::Record>& records);
   void tell(const audit::What& what);
   void sample();

@@ -57,6 +57,9 @@ Plan plan_of(const Scenario& scenario) {
             advanced_bully_settings(side_of(scenario, "advanced_bully")),
             lamport_settings(service_scenario(scenario, "lamport"))};
   plan.store.raft.asks_consent = true;
+  // As in lockstepd, the election keeps to what earlier versions can read, so it writes no intents.
+  if (plan.election.older_lease == Duration())
+    plan.election.older_lease = plan.election.lease.length;
   return plan;
 }
 

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "core/base/overloaded.hpp"
+#include "core/leadership/imported_values.hpp"
 #include "sim/protocols/raft/format.hpp"
 #include "sim/world/processor/signatures.hpp"
 
@@ -51,7 +52,8 @@ Member::Member(NodeId self, const Scenario& scenario, const Plan& plan, std::uin
       barrier_(plan.store.raft.heartbeat, kv::Ticket(seed >> 3)),
       of_client_(seed >> 3),
       last_id_(own_ids | seed >> 3),
-      has_log_leader_(plan.messages.mode == lamport::Mode::replicated) {}
+      has_log_leader_(plan.messages.mode == lamport::Mode::replicated),
+      election_config_(plan.election) {}
 
 Member::Request Member::of_store(kv::Request request) {
   return Request(std::in_place_index<0>, std::move(request));
@@ -250,11 +252,15 @@ void Member::poll(Turn turn) {
 }
 
 ServiceConsent Member::consent_to(Instant now, const raft::Consent& step) const {
-  const auto consents = [&](const auto& service) {
-    return service.roster().number == RosterNumber(step.after.value()) &&
-           service.consents(now, step.voters);
-  };
-  return {consents(election().machine), consents(messages().machine)};
+  const RosterNumber asked(step.after.value());
+  const advanced_bully::AdvancedBully& voter = election().machine;
+  const lamport::Lamport& log = messages().machine;
+  const bool is_imported = leadership::store_has_values(
+      store().machine.store().guarded().taken_over(), election_config_, voter.roster());
+  return {voter.roster().number == asked &&
+              (is_imported ? voter.consents_without_values(now, step.voters)
+                           : voter.consents(now, step.voters)),
+          log.roster().number == asked && log.consents(now, step.voters)};
 }
 
 void Member::hear_poll(Turn turn, NodeId from, kv::Ticket ticket, const raft::Consent& step) {

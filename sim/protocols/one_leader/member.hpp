@@ -134,6 +134,7 @@ class Member {
   RosterNumber followed_;
   ConsentPoll poll_;
   bool has_log_leader_;
+  advanced_bully::Config election_config_;
 };
 
 }  // namespace lockstep::sim::one_leader
