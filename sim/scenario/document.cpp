@@ -1,5 +1,7 @@
 #include "sim/scenario/document.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -220,11 +222,19 @@ std::string join_path(const std::string& path, std::string_view key) {
     const std::string text = in_quotes(key);
     return path + "[\"" + text.substr(1, text.size() - 2) + "\"]";
   }
-  return path.empty() ? std::string(key) : path + "." + std::string(key);
+  if (path.empty()) return std::string(key);
+  std::string joined(path.size() + 1 + key.size(), '.');
+  key.copy(joined.data() + path.copy(joined.data(), path.size()) + 1, key.size());
+  return joined;
 }
 
 std::string join_path(const std::string& path, std::size_t index) {
-  return path + "[" + std::to_string(index) + "]";
+  const fmt::format_int digits(index);
+  std::string joined(path.size() + digits.size() + 2, '[');
+  std::copy_n(digits.data(), digits.size(),
+              joined.data() + path.copy(joined.data(), path.size()) + 1);
+  joined.back() = ']';
+  return joined;
 }
 
 }  // namespace lockstep::sim

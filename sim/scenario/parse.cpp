@@ -95,10 +95,10 @@ std::uint32_t peek_clients(Reader& top) {
 void read_protocol_parts(Reader& top, const ProtocolFormat& format, Scenario& scenario) {
   Reader config = top.object("config");
   check_config(format, config, scenario.nodes);
-  scenario.config = config.value().json().dump();
+  scenario.config = write_json(config.value().json());
   Reader setup = top.object("setup");
   format.read_setup(setup, scenario.nodes);
-  scenario.setup = setup.value().json().dump();
+  scenario.setup = write_json(setup.value().json());
   if (format.judge_parts != nullptr)
     format.judge_parts(config.value(), setup.value(), scenario.nodes);
 }
@@ -236,6 +236,10 @@ Scenario read_whole(const ParserTables& tables, Document document, const Overrid
   set_all(document, overrides);
   Scenario scenario = read_scenario(tables, document);
   refuse_idle_values(document);
+  static const Json::json_pointer claims_at("/expect/sweep");
+  if (scenario.sweep.axes.empty() && !document.json().contains(claims_at) &&
+      !document.json().contains("values"))
+    return scenario;
   const auto points = read_points(tables, document, scenario);
   if (document.json().contains("values")) document = with_values(document);
   if (const auto claims = Reader(document).object("expect").take("sweep"))

@@ -253,6 +253,7 @@ Tell read_tell(const std::string& verb, const Value& value, const ParseContext& 
 
 std::vector<Fault> read_faults(const Value& value, const ParseContext& context) {
   std::vector<Fault> faults;
+  faults.reserve(value.json().size());
   for (const Value& item : value.items()) {
     Fault& fault = faults.emplace_back(read_fault(item.object(), context));
     if (fault.when != Fault::When::event || fault.trigger.kind != Trigger::Kind::struck) continue;

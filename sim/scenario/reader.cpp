@@ -57,6 +57,18 @@ std::optional<std::uint64_t> whole_number(const Json& json) {
   return text::parse_number<std::uint64_t>(plain(json.get_ref<const std::string&>()));
 }
 
+// Most keys differ in their length or first letter, which saves the call of memcmp().
+[[gnu::always_inline]] inline bool is_same_key(const std::string& a, const std::string& b) {
+  return a.size() == b.size() && a[0] == b[0] && a == b;
+}
+
+bool has_key_among(const std::vector<std::string>& keys, const std::string& key) {
+  for (const std::string& one : keys) {
+    if (is_same_key(one, key)) return true;
+  }
+  return false;
+}
+
 const Json& empty_object() {
   static const Json empty = Json::object();
   return empty;
@@ -256,10 +268,14 @@ Reader::Reader(Value object) : value_(std::move(object)) {
 }
 
 std::optional<Value> Reader::find(const std::string& key) const {
-  const auto it = value_.json_->find(key);
-  if (it == value_.json_->end()) return std::nullopt;
-  const auto index = static_cast<std::size_t>(std::distance(value_.json_->begin(), it));
-  return Value(value_.file_, &*it, &value_.marks_->children[index], join_path(value_.path_, key));
+  std::size_t index = 0;
+  for (const auto& [name, member] : *value_.json_->get_ptr<const Json::object_t*>()) {
+    if (is_same_key(name, key))
+      return Value(value_.file_, &member, &value_.marks_->children[index],
+                   join_path(value_.path_, key));
+    ++index;
+  }
+  return std::nullopt;
 }
 
 bool Reader::has(const std::string& key) const { return value_.json_->contains(key); }
@@ -267,7 +283,7 @@ bool Reader::has(const std::string& key) const { return value_.json_->contains(k
 const std::string* Reader::last_key() const {
   const std::string* last = nullptr;
   for (const auto& [key, member] : value_.json_->get_ref<const Json::object_t&>()) {
-    if (std::find(taken_.begin(), taken_.end(), key) != taken_.end()) continue;
+    if (has_key_among(taken_, key)) continue;
     if (last != nullptr) return nullptr;
     last = &key;
   }
@@ -276,13 +292,13 @@ const std::string* Reader::last_key() const {
 
 std::optional<Value> Reader::take(const std::string& key) {
   if (taken_.empty()) taken_.reserve(16);
-  if (std::find(taken_.begin(), taken_.end(), key) == taken_.end()) taken_.push_back(key);
+  if (!has_key_among(taken_, key)) taken_.push_back(key);
   return find(key);
 }
 
 Value Reader::need(const std::string& key) {
   auto value = take(key);
-  if (value) return *value;
+  if (value) return *std::move(value);
   for (const auto& [name, member] : value_.members()) {
     if (nearest(name, {key}) == key)  // misspelt is likelier than missing
       member.fail_at_key("unknown key " + in_quotes(name) + "; did you mean '" + key + "'?");
@@ -343,7 +359,7 @@ void Reader::finish() const {
   std::size_t i = 0;
   for (const auto& [key, member] : value_.json_->get_ref<const Json::object_t&>()) {
     const std::size_t index = i++;
-    if (std::find(taken_.begin(), taken_.end(), key) != taken_.end()) continue;
+    if (has_key_among(taken_, key)) continue;
     Value(value_.file_, &member, &value_.marks_->children[index], join_path(value_.path_, key))
         .fail_at_key("unknown key " + in_quotes(key) + "; " + suggestion(key, taken_));
   }

@@ -20,64 +20,80 @@ class JsonTextWriter {
       case Json::value_t::string: return string(json.get_ref<const std::string&>());
       case Json::value_t::number_unsigned: return number(json.get<std::uint64_t>());
       case Json::value_t::number_integer: return number(json.get<std::int64_t>());
-      case Json::value_t::boolean: text += json.get<bool>() ? "true" : "false"; return;
-      default: text += json.dump();
+      case Json::value_t::boolean: append(json.get<bool>() ? "true" : "false"); return;
+      default: append(json.dump());
     }
   }
 
-  std::string text;
+  std::string finish() {
+    text_.resize(size_);
+    return std::move(text_);
+  }
 
  private:
+  // Appending to a std::string would be a call into the library for every comma.
+  [[gnu::always_inline]] char* extend(std::size_t count) {
+    if (size_ + count > text_.size()) text_.resize(2 * (size_ + count) + 128);
+    return text_.data() + std::exchange(size_, size_ + count);
+  }
+  [[gnu::always_inline]] void append(char c) { *extend(1) = c; }
+  void append(std::string_view part) { part.copy(extend(part.size()), part.size()); }
+
   void object(const Json::object_t& members, int depth) {
     char before = '{';
     for (const auto& [key, member] : members) {
-      text += std::exchange(before, ',');
+      append(std::exchange(before, ','));
       new_line(depth + 1);
       string(key);
-      text += ':';
-      if (indent_ >= 0) text += ' ';
+      append(':');
+      if (indent_ >= 0) append(' ');
       write(member, depth + 1);
     }
-    if (members.empty()) text += before;
+    if (members.empty()) append(before);
     if (!members.empty()) new_line(depth);
-    text += '}';
+    append('}');
   }
 
   void list(const Json::array_t& items, int depth) {
     char before = '[';
     for (const Json& item : items) {
-      text += std::exchange(before, ',');
+      append(std::exchange(before, ','));
       new_line(depth + 1);
       write(item, depth + 1);
     }
-    if (items.empty()) text += before;
+    if (items.empty()) append(before);
     if (!items.empty()) new_line(depth);
-    text += ']';
+    append(']');
   }
 
   void string(const std::string& value) {
-    const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
-    if (std::all_of(value.begin(), value.end(), is_plain)) {
-      text += '"';
-      text += value;
-      text += '"';
-    } else {
-      text += Json(value).dump();
+    char* out = extend(value.size() + 2);
+    *out++ = '"';
+    for (const char c : value) {
+      if (c < ' ' || c > '~' || c == '"' || c == '\\') {
+        size_ -= value.size() + 2;
+        return append(Json(value).dump());
+      }
+      *out++ = c;
     }
+    *out = '"';
   }
 
   void number(auto value) {
     const fmt::format_int digits(value);
-    text.append(digits.data(), digits.size());
+    append({digits.data(), digits.size()});
   }
 
   void new_line(int depth) {
     if (indent_ < 0) return;
-    text += '\n';
-    text.append(static_cast<std::size_t>(depth * indent_), ' ');
+    append('\n');
+    const auto blanks = static_cast<std::size_t>(depth * indent_);
+    std::fill_n(extend(blanks), blanks, ' ');
   }
 
   int indent_;
+  std::string text_;
+  std::size_t size_ = 0;  // of the part of text_ that is written
 };
 
 }  // namespace
@@ -85,7 +101,7 @@ class JsonTextWriter {
 std::string write_json(const Json& json, int indent) {
   JsonTextWriter writer(indent);
   writer.write(json, 0);
-  return std::move(writer.text);
+  return writer.finish();
 }
 
 }  // namespace lockstep::sim
