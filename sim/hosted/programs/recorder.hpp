@@ -41,6 +41,9 @@ class Recorder {
   void unmodelled(NodeId who, const std::string& predicate) { unmodelled_[predicate].insert(who); }
   // One sentence for all of them; empty if there is none.
   [[nodiscard]] std::string unmodelled_text() const;
+  [[nodiscard]] const std::map<std::string, std::set<NodeId>>& unmodelled_predicates() const {
+    return unmodelled_;
+  }
 
   // Passes a line of the simulator's trace on to the caller, unless it is of no interest.
   void pass_on(TraceLine&& line);

@@ -236,6 +236,8 @@ void Testbed::amend(Outcome& outcome) const {
   if (const std::string text = recorder_.unmodelled_text(); !text.empty())
     outcome.checks.skipped("the effect of unmodelled behaviour", text,
                            "see the limits in docs/reference/programs.md");
+  for (const auto& [predicate, machines] : recorder_.unmodelled_predicates())
+    outcome.protocol_warnings.push_back("a program " + predicate);
   if (!supervisor::can_fix_addresses())
     outcome.checks.skipped("repeatability", "this host enforces random memory addresses",
                            "allow the call personality()");

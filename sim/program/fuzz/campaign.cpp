@@ -111,7 +111,6 @@ std::string perform(const CampaignPlan& plan, const std::string& task) {
   const Outcome outcome = difference ? execute_twice(scenario, options, *difference)
                                      : execute(scenario, FabricKind::loop, options);
   Json answer = answer_of(scenario, outcome);
-  if (!plan.programs.empty()) answer["warnings"] = unmodelled_in(outcome);
   if (difference) answer["difference"] = *difference;
   answer["seen"] = NeverSeen::seen_in(scenario, outcome, events);
   guided::Feedback feedback{outcome.steps};

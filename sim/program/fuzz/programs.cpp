@@ -86,23 +86,8 @@ WorkerLimits worker_limits(std::chrono::seconds patience, bool of_programs) {
   return limits;
 }
 
-std::vector<std::string> unmodelled_in(const Outcome& outcome) {
-  const auto entry = outcome.checks.entries().find(unmodelled_check);
-  if (entry == outcome.checks.entries().end()) return {};
-  constexpr std::string_view separator = ", and the program on ";
-  const std::string text = ", and " + entry->second.reason;
-  std::vector<std::string> clauses;
-  for (std::size_t at = text.find(separator); at != std::string::npos;) {
-    std::size_t from = at + separator.size();
-    at = text.find(separator, from);
-    while (is_digit(text[from + 1])) from = text.find(' ', from) + 1;  // the machines' names
-    clauses.push_back("a program " + text.substr(from, at - from));
-  }
-  return clauses;
-}
-
 void complete_checks(const CampaignPlan& plan, CampaignResult& result) {
-  if (!result.warnings.empty()) {
+  if (!result.warnings.empty() && result.checks.entries().contains(unmodelled_check)) {
     const bool has_more = result.warnings.size() == campaign_warnings;
     result.checks.skipped(
         unmodelled_check,
