@@ -6,6 +6,7 @@
 #include <map>
 
 #include "sim/base/process/programs.hpp"
+#include "sim/hosted/child/in_process.hpp"
 #include "sim/hosted/isolation/shared_state_check.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/interrupts.hpp"
@@ -14,10 +15,10 @@
 #include "sim/program/common/whole_files.hpp"
 #include "sim/program/common/worker_pool.hpp"
 #include "sim/program/fuzz/campaign.hpp"
+#include "sim/program/fuzz/candidate_run.hpp"
 #include "sim/program/fuzz/programs.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/program/results/tables/kept_scenario.hpp"
-#include "sim/program/run/execute.hpp"
 #include "sim/program/words.hpp"
 #include "sim/scenario/capacities.hpp"
 #include "sim/scenario/parse.hpp"
@@ -28,7 +29,6 @@
 #include "sim/search/fuzz/pretty.hpp"
 #include "sim/search/fuzz/shrink.hpp"
 #include "sim/search/fuzz/shrink_edits.hpp"
-#include "sim/search/fuzz/shrink_programs.hpp"
 #include "sim/search/fuzz/shrink_rounds.hpp"
 #include "sim/world/trace/json_text.hpp"
 
@@ -45,55 +45,6 @@ struct ShrinkFlags {
   bool json = false;
   std::vector<std::string> given;  // the names of the flags on the command line
 };
-
-Json json_of(const RunEnd& end) {
-  return {{"kind", static_cast<int>(end.kind)},
-          {"rule", end.rule},
-          {"text", end.text},
-          {"fingerprint", end.fingerprint}};
-}
-RunEnd end_from(const Json& told) {
-  return {static_cast<RunEnd::Kind>(told.at("kind").get<int>()), told.at("rule").get<std::string>(),
-          told.at("text").get<std::string>(), told.at("fingerprint").get<std::string>()};
-}
-
-// One run in a worker: how it ended, when rules broke, and what clients asked. The task is "+" or
-// "-" for RunOptions::tests_shared_state, and then the scenario.
-std::string try_scenario(const std::string& task) {
-  const Scenario scenario = parse_scenario("candidate", task.substr(1));
-  RunOptions options;
-  options.tests_shared_state = task.starts_with('+');
-  options.search_steps =
-      runs_programs(*scenario.format) ? program_search_steps : campaign_search_steps;
-  const Outcome outcome = execute(scenario, FabricKind::loop, options);
-  Json ends = Json::array(), broke = Json::array(), history = Json::array();
-  for (const RunEnd& end : ends_of(outcome, scenario.format)) ends.push_back(json_of(end));
-  for (const Violation& violation : outcome.violations) broke.push_back(violation.at.ns());
-  for (const HistoryOperation& o : outcome.history) {
-    history.push_back({o.client.value(), o.verb, o.key, o.value,
-                       o.expected ? Json(*o.expected) : Json(), o.invoked.ns(), o.reason, o.id,
-                       o.returned.ns(), static_cast<int>(o.outcome)});
-  }
-  return json_text({{"ends", ends},
-                    {"broke", broke},
-                    {"history", history},
-                    {"digest", digest_text(outcome.digest)}});
-}
-
-HistoryOperation operation_from(const Json& told) {
-  HistoryOperation o;
-  o.client = NodeId(told[0].get<std::uint32_t>());
-  o.verb = told[1].get<std::string>();
-  o.key = told[2].get<std::string>();
-  o.value = told[3].get<std::string>();
-  if (!told[4].is_null()) o.expected = told[4].get<std::string>();
-  o.invoked = Instant(told[5].get<std::int64_t>());
-  o.reason = told[6].get<std::string>();
-  o.id = told[7].get<std::uint64_t>();
-  o.returned = Instant(told[8].get<std::int64_t>());
-  o.outcome = static_cast<HistoryOperation::Outcome>(told[9].get<int>());
-  return o;
-}
 
 Json load_of(const Json& scenario) {
   return scenario.value(script_place(scenario).parent_pointer(), Json::object());
@@ -114,15 +65,22 @@ std::string count_text(const Json& scenario) {
                                   : std::string("a generated workload"));
 }
 
+WorkerPool::Host interpreter_for(const ProtocolFormat& format) {
+  const auto launch = child::find_launch(format.program);
+  if (!launch) return {};
+  return std::bind_front(child::work_within_interpreter, *launch);
+}
+
 // Runs candidates in processes of their own, several at a time, and knows which rule must break.
 class Laboratory {
  public:
-  Laboratory(const ShrinkFlags& flags, ProgressLog log, bool of_programs)
-      : of_programs_(of_programs),
+  Laboratory(const ShrinkFlags& flags, ProgressLog log, const ProtocolFormat& format)
+      : of_programs_(runs_programs(format)),
         patience_(flags.patience),
         time_limit_(std::max(patience_ * slow_run_factor, std::chrono::seconds(flags.seconds))),
-        pool_(try_scenario, flags.jobs, worker_limits(patience_, of_programs)),
-        most_open_(of_programs ? flags.jobs : pool_.wanted()),
+        pool_(run_candidate, flags.jobs, worker_limits(patience_, of_programs_),
+              interpreter_for(format)),
+        jobs_(flags.jobs),
         until_(Clock::now() + std::chrono::seconds(flags.seconds)),
         log_(std::move(log)) {}
   ~Laboratory() { log_.end(state()); }
@@ -137,73 +95,63 @@ class Laboratory {
   // The latest scenario that was accepted, and its failure.
   [[nodiscard]] const std::pair<Json, RunEnd>& best() const { return best_; }
 
-  struct Seen {
-    std::vector<RunEnd> ends;
-    Json answer;  // nothing when it did not end by itself
-  };
-  Seen run(const Json& scenario) {
-    pool_.clear();  // or the answer would be that of a candidate which nobody waits for any more
+  CandidateRun run(const Json& scenario) {
+    const std::uint64_t number = begin_batch(1);
     smallest_ = count_text(scenario);
     pool_.set_time_limit(std::max(time_limit_, candidate_limit()));
-    pool_.give(0, task_for(scenario));
+    pool_.give(number, task_for(scenario));
     const auto start = Clock::now();
     while (!interrupted()) {
-      const auto answer = take();
+      const auto answer = take(number);
       if (!answer) continue;
-      latest_ = {scenario, seen(*answer), Clock::now() - start};
+      latest_ = {scenario, candidate_run_from(*answer), Clock::now() - start};
       return latest_.seen;
     }
     throw Interrupted();
   }
 
   std::optional<std::size_t> first_same(const std::vector<Json>& candidates) {
-    pool_.clear();
+    const std::uint64_t first = begin_batch(candidates.size());
     pool_.set_time_limit(candidate_limit());
-    std::vector<int> same(candidates.size(), -1);
-    std::map<std::size_t, Seen> wanted;
-    std::size_t given = 0, known = 0;
-    while (known < candidates.size() && !expired()) {
-      while (given < candidates.size() && pool_.open() < most_open_)
-        pool_.give(given, task_for(candidates[given])), ++given;
-      const auto answer = take();
+    std::vector<Clock::time_point> given;
+    std::map<std::size_t, Run> answered;
+    for (std::size_t next = 0; next < candidates.size() && !expired();) {
+      for (; given.size() < candidates.size() && pool_.open() < jobs_;
+           given.push_back(Clock::now()))
+        pool_.give(first + given.size(), task_for(candidates[given.size()]));
+      const auto answer = take(first);
       if (!answer) continue;
-      Seen found = seen(*answer);
-      same[answer->number] = is_wanted(found) ? 1 : 0;
-      if (is_wanted(found)) wanted[answer->number] = std::move(found);
-      for (; known < candidates.size() && same[known] >= 0; ++known) {
-        if (same[known] == 0) continue;
-        smallest_ = count_text(candidates[known]);
-        best_ = {candidates[known], wanted_of(wanted[known]).value()};
-        if (of_programs_) latest_ = {candidates[known], std::move(wanted[known]), latest_.took};
-        return known;
+      const std::size_t index = answer->number - first;
+      answered[index] = {nullptr, candidate_run_from(*answer), Clock::now() - given[index]};
+      for (; answered.contains(next); answered.erase(next++)) {
+        const auto end = wanted_of(answered[next].seen);
+        if (!end) continue;
+        smallest_ = count_text(candidates[next]);
+        best_ = {candidates[next], *end};
+        latest_ = std::move(answered[next]);
+        latest_.scenario = candidates[next];
+        return next;
       }
     }
     return std::nullopt;
   }
 
-  Seen recall_or_run(const Json& scenario) {
+  CandidateRun recall_or_run(const Json& scenario) {
     return scenario == latest_.scenario ? latest_.seen : run(scenario);
   }
 
   std::optional<Look> look(const Json& scenario) {
     if (expired()) return std::nullopt;
-    const Seen found = recall_or_run(scenario);
-    if (found.answer.is_null()) return std::nullopt;
-    Look look;
-    for (const Json& told : found.answer.at("history"))
-      look.history.push_back(operation_from(told));
-    const Json& broke = found.answer.at("broke");
-    for (std::size_t i = 0; i < found.ends.size() && i < broke.size(); ++i) {
-      if (found.ends[i].fingerprint == wanted_) {
-        look.broke = Instant(broke[i].get<std::int64_t>());
-        look.text = found.ends[i].text;
-        break;
-      }
-    }
+    CandidateRun found = recall_or_run(scenario);
+    if (!found.digest) return std::nullopt;
+    const auto index = static_cast<std::size_t>(
+        std::ranges::find(found.ends, wanted_, &RunEnd::fingerprint) - found.ends.begin());
+    Look look = index < found.looks.size() ? found.looks[index] : Look();
+    look.history = std::move(found.history);
     return look;
   }
 
-  [[nodiscard]] std::optional<RunEnd> wanted_of(const Seen& found) const {
+  [[nodiscard]] std::optional<RunEnd> wanted_of(const CandidateRun& found) const {
     for (const RunEnd& end : found.ends) {
       if (end.finding() && end.fingerprint == wanted_) return end;
     }
@@ -213,7 +161,7 @@ class Laboratory {
  private:
   struct Run {
     Json scenario;
-    Seen seen;
+    CandidateRun seen;
     Clock::duration took;
   };
 
@@ -221,11 +169,18 @@ class Laboratory {
   [[nodiscard]] std::chrono::seconds candidate_limit() const {
     return std::max(patience_, std::chrono::ceil<std::chrono::seconds>(latest_.took * 3));
   }
-  [[nodiscard]] bool is_wanted(const Seen& found) const { return wanted_of(found).has_value(); }
 
   [[nodiscard]] std::string state() const { return fmt::format("{} runs, {}", runs_, smallest_); }
 
-  std::optional<WorkerAnswer> take() {
+  // Returns the number of the first task. Short runs of an earlier batch may finish, because
+  // replacing a worker and its interpreter takes longer.
+  std::uint64_t begin_batch(std::size_t tasks) {
+    if (pool_.open() >= jobs_ || latest_.took > worth_a_restart) pool_.clear();
+    return std::exchange(next_task_, next_task_ + tasks);
+  }
+
+  // Drops the answers to tasks before `first`.
+  std::optional<WorkerAnswer> take(std::uint64_t first) {
     log_.note([this] { return state(); });
     if (of_programs_ && Clock::now() >= next_line_) {
       fmt::print(stderr, "{}\n", state());
@@ -233,45 +188,34 @@ class Laboratory {
     }
     auto answer = pool_.take(std::chrono::milliseconds(200));
     // A signal to the process group also ends the workers, which says nothing about a candidate.
-    return interrupted() ? std::nullopt : std::move(answer);
+    if (!answer || interrupted() || answer->number < first) return std::nullopt;
+    ++runs_;
+    return answer;
   }
 
   [[nodiscard]] std::string task_for(const Json& scenario) const {
-    return (wanted_.empty() || wanted_ == hosted::shared_state_rule ? "+" : "-") + scenario.dump();
+    return candidate_task(scenario, wanted_.empty() || wanted_ == hosted::shared_state_rule);
   }
 
-  Seen seen(const WorkerAnswer& answer) {
-    ++runs_;
-    switch (answer.kind) {
-      case WorkerAnswer::Kind::failed: return {{failed_end(answer.text)}, nullptr};
-      case WorkerAnswer::Kind::died: return {{died_end(answer.signal)}, nullptr};
-      case WorkerAnswer::Kind::hung:
-        return {{answer.progressing ? timed_out_end() : hung_end()}, nullptr};
-      case WorkerAnswer::Kind::answered: break;
-    }
-    Seen found{{}, Json::parse(answer.text)};
-    for (const Json& end : found.answer.at("ends")) found.ends.push_back(end_from(end));
-    return found;
-  }
-
+  static constexpr std::chrono::milliseconds worth_a_restart{1000};
   static constexpr std::chrono::seconds between_lines{10};  // of progress
 
   NotesInterrupts notes_;
   bool of_programs_;
   std::chrono::seconds patience_, time_limit_;
   WorkerPool pool_;
-  std::size_t most_open_;
+  std::size_t jobs_;
   Clock::time_point until_, next_line_ = Clock::now() + between_lines;
   ProgressLog log_;
   std::string wanted_, smallest_;
   std::pair<Json, RunEnd> best_;
-  std::uint64_t runs_ = 0;
-  Run latest_{};  // of run(), and for programs also the latest accepted candidate
+  std::uint64_t runs_ = 0, next_task_ = 0;
+  Run latest_{};  // of run(), or the accepted candidate
 };
 
 // The end to keep: that of the given rule, or else the first one that makes the run fail. If the
 // scenario allows all of its violations, the first of those is kept.
-std::optional<RunEnd> choose(const Laboratory::Seen& seen, const std::string& rule,
+std::optional<RunEnd> choose(const CandidateRun& seen, const std::string& rule,
                              const std::vector<std::string>& allowed) {
   std::optional<RunEnd> excused;
   for (const RunEnd& end : seen.ends) {
@@ -283,12 +227,12 @@ std::optional<RunEnd> choose(const Laboratory::Seen& seen, const std::string& ru
 }
 
 // Why the run gave no verdict, or an empty string if it gave one.
-std::string why_no_verdict(const Laboratory::Seen& seen) {
+std::string why_no_verdict(const CandidateRun& seen) {
   const bool decided = seen.ends.empty() || seen.ends.front().kind == RunEnd::Kind::violated;
   return decided ? "" : seen.ends.front().text;
 }
 
-int report_undecided(const ShrinkFlags& flags, const Laboratory::Seen& seen) {
+int report_undecided(const ShrinkFlags& flags, const CandidateRun& seen) {
   fmt::print(stderr, "{}: cannot shrink a run without a verdict: {}\n", flags.file,
              why_no_verdict(seen));
   return exit_undecided;
@@ -297,8 +241,16 @@ int report_undecided(const ShrinkFlags& flags, const Laboratory::Seen& seen) {
 // A file, or what the folder of a run says that it ran.
 Scenario load_named(const std::string& file) {
   if (!fs::is_directory(file)) return load_scenario(file);
-  const Json manifest = manifest_of_run(file);
+  Json manifest = manifest_of_run(file);
   const Json seed = manifest.value("seed", Json(1));
+  // The folder has no copy of a Maelstrom program, and only this file has the relative path to it.
+  if (const fs::path test = fs::path(file) / "scenario.json";
+      manifest.value(pointer_to("effective_scenario.protocol"), Json()) == "maelstrom" &&
+      fs::exists(test)) {
+    manifest["effective_scenario"] = Document::load(test).json();
+    manifest["scenario_file"] =
+        (file / fs::path(manifest.value("scenario_file", test.string())).filename()).string();
+  }
   Scenario kept = kept_scenario(file, manifest, {{"seed", seed.dump()}});
   if (!predates_queues(kept) || !limits_bandwidth(kept)) return kept;
   // The shrunk file must name the model that the run used.
@@ -352,7 +304,7 @@ Json plain_scenario(const Json& scenario, const std::string& file) {
     if (plain.contains("expect")) plain["expect"].erase(key);
   }
   if (!runs_programs(plain)) return with_all_kinds(std::move(plain), file);
-  for (const char* key : {"fuzz", "sweep"}) plain.erase(key);
+  plain.erase("sweep");
   if (plain.contains("expect")) plain["expect"].erase("sweep");
   plain.emplace("faults", Json::array());
   return plain;
@@ -363,9 +315,7 @@ Json smallest_scenario(const Json& plain, const ProtocolFormat& format, const Ru
   const Trial trial{[&](const std::vector<Json>& some) { return laboratory.first_same(some); },
                     [&](const Json& one) { return laboratory.look(one); },
                     [&] { return laboratory.expired(); }};
-  if (runs_programs(plain))
-    return shrink_programs(plain, trial, end.rule == "recovery" || end.rule == "restart");
-  Json bare = stripped(plain, end);
+  Json bare = runs_programs(format) ? plain : stripped(plain, end);
   if (const Json limited = with_declared_limits(bare, format); limited != bare) {
     if (laboratory.wanted_of(laboratory.run(limited))) {
       bare = limited;
@@ -400,7 +350,7 @@ int shrink_file(ShrinkFlags flags) {
   if (of_programs && std::ranges::count(flags.given, "--seconds") == 0) flags.seconds = 600;
   if (of_programs && std::ranges::count(flags.given, "--patience") == 0) flags.patience = 60;
   const fs::path path = path_of(flags, loaded);
-  Laboratory laboratory(flags, {path.string() + ".log", "shrink"}, of_programs);
+  Laboratory laboratory(flags, {path.string() + ".log", "shrink"}, *loaded.format);
   const auto start = Clock::now();
   const Json plain = plain_scenario(scenario, loaded.file);
   const std::string rule = flags.rule.empty() ? loaded.expect.violates : flags.rule;
@@ -415,7 +365,7 @@ int shrink_file(ShrinkFlags flags) {
   }
   laboratory.look_for(plain, *first);
   Json small;
-  Laboratory::Seen repeated;
+  CandidateRun repeated;
   try {
     small = smallest_scenario(plain, *loaded.format, *first, laboratory);
     if (laboratory.interrupted()) throw Interrupted();
@@ -424,7 +374,7 @@ int shrink_file(ShrinkFlags flags) {
     return keep_best(flags, path, scenario, laboratory);
   }
   const auto last = laboratory.wanted_of(repeated);
-  if (!last && repeated.answer.is_null()) return report_undecided(flags, repeated);
+  if (!last && !repeated.digest) return report_undecided(flags, repeated);
   if (!last) {
     fmt::print(stderr,
                "{}: the failure is not reproducible; check determinism with lockstep run --twice\n",
@@ -433,8 +383,8 @@ int shrink_file(ShrinkFlags flags) {
   }
   const Json result = write_result(path, small, *last, scenario);
   const bool complete = !laboratory.expired();
-  const bool has_report = of_programs && !repeated.answer.is_null();
-  const Json run = has_report ? confirm_with_report(path, repeated.answer.at("digest")) : Json();
+  const bool has_report = of_programs && repeated.digest;
+  const Json run = has_report ? confirm_with_report(path, digest_text(*repeated.digest)) : Json();
   if (has_report && run.is_null()) return exit_not_deterministic;
   const std::string report = has_report ? run.at("path").get<std::string>() + "/report.html" : "";
   const std::chrono::duration<double> spent = Clock::now() - start;

@@ -2,11 +2,17 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
+#include <set>
 #include <string>
 #include <utility>
 
+#include "sim/scenario/parse.hpp"
+#include "sim/scenario/program_files.hpp"
+#include "sim/scenario/write_json.hpp"
 #include "sim/search/fuzz/shrink_care.hpp"
 #include "sim/search/fuzz/shrink_edits.hpp"
+#include "sim/search/fuzz/shrink_episodes.hpp"
 #include "sim/search/fuzz/shrink_limits.hpp"
 #include "sim/search/fuzz/shrink_rounds.hpp"
 #include "sim/world/registry.hpp"
@@ -17,6 +23,7 @@ namespace {
 
 constexpr std::size_t most_paired = 10;   // faults or operations
 constexpr std::uint64_t other_seeds = 5;  // 1 and up, tried where nothing helps any more
+constexpr int slow_script_failures = 12;  // slow runs that one reduction of a script may waste
 
 std::size_t list_size(const Json& scenario, const Json::json_pointer& place) {
   return scenario.contains(place) ? scenario.at(place).size() : 0;
@@ -33,19 +40,33 @@ std::uint64_t count_values(const Json& json) {
 // Smaller is simpler, the first difference decides.
 using Size = std::array<std::uint64_t, 7>;
 Size size_of(const Json& scenario) {
-  const Json load = scenario.value("workload", Json::object());
+  static const Json::json_pointer clients_at("/workload/clients");
   const auto duration = parse_duration(scenario.value("duration", "10 s"));
-  Json text = scenario;
-  for (const char* key : {"title", "why", "seed", "duration"}) text.erase(key);
-  const std::string dumped = text.dump();
+  std::uint64_t values = 0, characters = 0, figures = 0;
+  for (const auto& [key, value] : scenario.get_ref<const Json::object_t&>()) {
+    if (key == "title" || key == "why" || key == "seed" || key == "duration") continue;
+    const std::string text = write_json(value);
+    values += count_values(value);
+    characters += key.size() + text.size();
+    figures += count_figures(text);
+  }
   return {makes_load(scenario) ? 1u : 0u,
           list_size(scenario, faults_at) + list_size(scenario, script_place(scenario)) +
-              scenario.value("nodes", 3u) + load.value("clients", 0u),
-          count_values(text),
+              scenario.value("nodes", 3u) +
+              (scenario.contains(clients_at) ? scenario.value(clients_at, 0u) : 0u),
+          values,
           static_cast<std::uint64_t>(duration.value_or(Duration(0)).ns()),
-          dumped.size(),
-          count_figures(dumped),
+          characters,
+          figures,
           count_rounds(scenario)};
+}
+
+Json without_items(Json scenario, const Json::json_pointer& place, std::size_t begin,
+                   std::size_t end) {
+  Json& list = scenario[place];
+  list.erase(list.begin() + static_cast<std::ptrdiff_t>(begin),
+             list.begin() + static_cast<std::ptrdiff_t>(end));
+  return scenario;
 }
 
 // A list without its halves, quarters, … or single items; what comes last matters least.
@@ -53,13 +74,8 @@ Candidates without_chunks(const Json& scenario, const Json::json_pointer& place,
                           std::size_t chunk) {
   Candidates out;
   const std::size_t size = list_size(scenario, place);
-  for (std::size_t end = size; end > 0; end -= std::min(end, chunk)) {
-    const std::size_t begin = end - std::min(end, chunk);
-    out.push_back(scenario);
-    Json& list = out.back()[place];
-    list.erase(list.begin() + static_cast<std::ptrdiff_t>(begin),
-               list.begin() + static_cast<std::ptrdiff_t>(end));
-  }
+  for (std::size_t end = size; end > 0; end -= std::min(end, chunk))
+    out.push_back(without_items(scenario, place, end - std::min(end, chunk), end));
   return out;
 }
 
@@ -78,13 +94,19 @@ Candidates without_pairs(const Json& scenario, const Json::json_pointer& place) 
   return out;
 }
 
-void keep_simpler(Candidates& candidates, const Json& than, Care care) {
-  for (Json& one : candidates) claim(one, care);
+void keep_allowed(Candidates& candidates, const Json& original, Care care) {
   std::erase_if(candidates, [&](const Json& one) { return !bears(one, care); });
-  const Size most = size_of(than);
-  std::erase_if(candidates, [&](const Json& one) { return size_of(one) >= most; });
-  keep_declared(candidates, than);
-  keep_fair(candidates, than);
+  keep_declared(candidates, original);
+  keep_fair(candidates, original);
+}
+
+void keep_simpler(Candidates& candidates, const Size& than, Care care) {
+  for (Json& one : candidates) claim(one, care);
+  std::erase_if(candidates, [&](const Json& one) { return size_of(one) >= than; });
+}
+
+std::size_t hash_of_candidate(const Json& scenario) {
+  return std::hash<std::string>()(write_json(scenario));
 }
 
 class Shrinker {
@@ -92,113 +114,215 @@ class Shrinker {
   Shrinker(Json scenario, const Trial& trial, bool recovery)
       : scenario_(std::move(scenario)),
         trial_(trial),
+        runs_(scenario_.value("protocol", "") == programs_protocol_name ? Runs::slow : Runs::fast),
         recovery_(recovery),
-        care_(care_for(scenario_, recovery)) {}
+        care_(runs_ == Runs::slow ? Care::none : care_for(scenario_, recovery)) {}
 
   Json run() {
+    if (runs_ == Runs::slow) {
+      scenario_.emplace("faults", Json::array());
+      run_passes();
+      return std::move(scenario_);
+    }
     Json claimed = scenario_;
     claim(claimed, care_);
-    if (claimed != scenario_ && bears(claimed, care_) && trial_.first_same({claimed}))
-      scenario_ = claimed;
+    accept_any({claimed});
     do {
       seeds_ = 0;
-      while (round()) {
+      while (run_passes()) {
       }
-      // The large steps once more, with other seeds.
       seeds_ = other_seeds;
-    } while (!trial_.expired() && leave_out());
+    } while (run_passes());
     return std::move(scenario_);
   }
 
  private:
-  bool round() {
-    bool progress = leave_out();
-    progress = accept(joined_faults(scenario_)) || progress;
-    progress = accept(plainer_faults(scenario_)) || progress;
-    progress = accept(plainer_script(scenario_)) || progress;
-    progress = accept_all(rounder) || progress;
-    return progress && !trial_.expired();
+  enum class Runs : std::uint8_t { slow, fast, any };
+  struct Pass {
+    void (Shrinker::*run)();
+    Runs suits;
+    bool is_detail = false;  // so it is not worth other seeds
+  };
+
+  // Returns whether another round may help. The passes that need few runs, or that make later runs
+  // cheaper, come first.
+  bool run_passes() {
+    static constexpr Pass passes[] = {
+        {&Shrinker::cut_short, Runs::any},
+        {&Shrinker::drop_faults, Runs::any},
+        {&Shrinker::repeat<milder_faults>, Runs::slow},
+        {&Shrinker::compress_time, Runs::slow},
+        {&Shrinker::cut_short, Runs::slow},
+        {&Shrinker::repeat<fewer_clients>, Runs::slow},
+        {&Shrinker::drop_strategies, Runs::fast},
+        {&Shrinker::repeat<plainer_rounds>, Runs::fast},
+        {&Shrinker::drop_operations, Runs::any},
+        {&Shrinker::repeat<fewer_nodes>, Runs::fast},
+        {&Shrinker::repeat<fewer_clients>, Runs::fast},
+        {&Shrinker::repeat<fewer_keys>, Runs::fast},
+        {&Shrinker::drop_faults, Runs::any},
+        {&Shrinker::cut_short, Runs::slow},
+        {&Shrinker::repeat<plainer_triggers>, Runs::slow},
+        {&Shrinker::apply<joined_faults>, Runs::fast, true},
+        {&Shrinker::apply<plainer_faults>, Runs::fast, true},
+        {&Shrinker::apply<plainer_script>, Runs::fast, true},
+        {&Shrinker::repeat<rounder>, Runs::fast, true},
+    };
+    const std::uint64_t before = accepted_;
+    for (const Pass& pass : passes) {
+      if (trial_.expired()) return false;
+      const bool suits = pass.suits == Runs::any || pass.suits == runs_;
+      if (suits && (seeds_ == 0 || !pass.is_detail)) (this->*pass.run)();
+    }
+    return accepted_ > before;
   }
 
-  bool leave_out() {
-    bool progress = cut_short();
-    progress = reduce(faults_at) || progress;
-    progress = drop_strategies() || progress;
-    progress = accept_all(plainer_rounds) || progress;
-    progress = script() || progress;
-    progress = reduce(script_place(scenario_)) || progress;
-    progress = accept_all(fewer_nodes) || progress;
-    progress = accept_all(fewer_clients) || progress;
-    progress = accept_all(fewer_keys) || progress;
-    progress = reduce(faults_at) || progress;
-    return progress;
-  }
-
-  // The first of the candidates that is simpler and goes wrong in the same way is taken.
+  // Takes the first candidate that is simpler and fails in the same way. Slow runs get only one
+  // round, which ends without a measure of size.
   bool accept(Candidates candidates) {
+    if (runs_ == Runs::slow || candidates.empty()) return accept_any(std::move(candidates));
+    const Size size = size_of(scenario_);
+    // Examining a candidate can cost as much as running it, and often an early one is taken.
+    std::ptrdiff_t count = 8;
+    for (auto next = candidates.begin(); next != candidates.end() && !trial_.expired();
+         count *= 2) {
+      const auto end = next + std::min(count, candidates.end() - next);
+      Candidates batch(std::make_move_iterator(next), std::make_move_iterator(end));
+      next = end;
+      keep_simpler(batch, size, care_);
+      if (accept_any(std::move(batch))) return true;
+    }
+    return false;
+  }
+
+  // Every candidate of every pass comes through here.
+  bool accept_any(Candidates candidates) {
     if (trial_.expired()) return false;
-    keep_simpler(candidates, scenario_, care_);
-    Candidates tried = seeds_ == 0 ? std::move(candidates) : with_other_seeds(candidates);
-    if (tried.empty()) return false;
-    const auto same = trial_.first_same(tried);
+    const auto is_known = [&](const Json& one) {
+      return one == scenario_ || rejected_.contains(hash_of_candidate(one));
+    };
+    if (seeds_ == 0) std::erase_if(candidates, is_known);
+    if (runs_ == Runs::slow)
+      std::erase_if(candidates, [&](const Json& one) { return !is_sensible(one); });
+    keep_allowed(candidates, scenario_, care_);
+    if (seeds_ > 0) {
+      candidates = with_other_seeds(candidates);
+      std::erase_if(candidates, is_known);
+    }
+    if (candidates.empty()) return false;
+    const auto same = trial_.first_same(candidates);
+    for (std::size_t i = 0; i < same.value_or(candidates.size()); ++i)
+      rejected_.insert(hash_of_candidate(candidates[i]));
     if (!same) return false;
-    scenario_ = std::move(tried[*same]);
+    scenario_ = std::move(candidates[*same]);
+    ++accepted_;
     return true;
   }
-  template <class Edit>
-  bool accept_all(const Edit& edit) {
-    bool progress = false;
-    while (accept(edit(scenario_))) progress = true;
-    return progress;
+
+  [[nodiscard]] bool is_sensible(const Json& candidate) const {
+    if (recovery_ && cuts_off_episode(candidate)) return false;
+    try {
+      (void)parse_scenario("candidate", write_json(candidate));
+      return true;
+    } catch (const ScenarioError&) {
+      return false;  // for example, the workload would start after the end
+    }
   }
+
   [[nodiscard]] Candidates with_other_seeds(const Candidates& candidates) const {
     Candidates out;
     for (const Json& candidate : candidates) {
-      for (std::uint64_t seed = 1; seed <= seeds_; ++seed) {
-        out.push_back(candidate);
-        out.back()["seed"] = seed;
-      }
+      for (std::uint64_t seed = 1; seed <= seeds_; ++seed)
+        out.emplace_back(candidate)["seed"] = seed;
     }
     return out;
   }
 
-  bool reduce(const Json::json_pointer& place) {
-    bool progress = false;
-    for (std::size_t chunk = std::max<std::size_t>(1, list_size(scenario_, place) / 2);;
-         chunk /= 2) {
-      while (accept(without_chunks(scenario_, place, chunk))) progress = true;
-      if (chunk <= 1) break;
+  [[nodiscard]] Look look() const { return trial_.look(scenario_).value_or(Look()); }
+
+  template <Candidates (*edit)(const Json&)>
+  void apply() {
+    accept(edit(scenario_));
+  }
+  template <Candidates (*edit)(const Json&)>
+  void repeat() {
+    while (accept(edit(scenario_))) {
     }
-    while (accept(without_pairs(scenario_, place))) progress = true;
-    return progress;
+  }
+
+  void reduce(const Json::json_pointer& place) {
+    for (std::size_t chunk = std::max<std::size_t>(1, list_size(scenario_, place) / 2); chunk > 0;
+         chunk /= 2) {
+      while (accept(without_chunks(scenario_, place, chunk))) {
+      }
+    }
+    while (accept(without_pairs(scenario_, place))) {
+    }
+  }
+
+  // Tries each chunk only once, and gives up early.
+  void reduce_briefly(const Json::json_pointer& place) {
+    int failures_left = slow_script_failures;
+    for (std::size_t chunk = list_size(scenario_, place) / 2; chunk > 0; chunk /= 2) {
+      for (std::size_t at = 0; at < list_size(scenario_, place) && failures_left > 0;) {
+        Json fewer =
+            without_items(scenario_, place, at, std::min(at + chunk, list_size(scenario_, place)));
+        if (!fewer[place].empty() && accept({std::move(fewer)})) continue;
+        at += chunk;
+        --failures_left;
+      }
+    }
+  }
+
+  void cut_short() {
+    if (runs_ == Runs::slow) {
+      accept(ended_early(scenario_, look()));
+    } else if (!recovery_) {
+      accept(shorter(scenario_, look().broke));
+    }
+  }
+
+  void drop_faults() {
+    if (runs_ == Runs::fast) return reduce(faults_at);
+    accept(single_episodes(scenario_));
+    for (std::size_t i = count_episodes(scenario_); i-- > 0;)
+      accept({without_episode(scenario_, i)});
+  }
+
+  void compress_time() {
+    const Look seen = look();
+    const std::size_t episodes = count_episodes(scenario_);
+    for (std::size_t i = 0; i < episodes; ++i) accept(earlier_episode(scenario_, i, seen));
+    for (std::size_t i = 0; i < episodes; ++i) accept(shorter_episode(scenario_, i));
   }
 
   // Tries other seeds at once, because a long list of strategies slows down all later steps.
-  bool drop_strategies() {
-    const bool progress = accept_all(fewer_strategies);
+  void drop_strategies() {
+    repeat<fewer_strategies>();
     const std::uint64_t seeds = std::exchange(seeds_, other_seeds);
-    const bool more = seeds == 0 && accept_all(fewer_strategies);
+    if (seeds == 0) repeat<fewer_strategies>();
     seeds_ = seeds;
-    return progress || more;
   }
 
-  bool cut_short() {
-    if (recovery_) return false;
-    const auto seen = trial_.look(scenario_);
-    return accept(shorter(scenario_, seen ? seen->broke : std::nullopt));
-  }
-  bool script() {
-    if (size_of(scenario_)[0] == 0) return false;
-    const auto seen = trial_.look(scenario_);
-    const auto as_script = seen ? sim::scripted(scenario_, seen->history) : std::nullopt;
-    return as_script && accept({*as_script});
+  void drop_operations() {
+    if (runs_ == Runs::fast) {
+      const auto script =
+          makes_load(scenario_) ? scripted(scenario_, look().history) : std::nullopt;
+      if (script) accept({*script});
+      reduce(script_place(scenario_));
+    } else if (!recovery_) {  // only a generated workload shows that servers make no progress
+      accept(suspect_scripts(scenario_, look()));
+      reduce_briefly(script_place(scenario_));
+    }
   }
 
   Json scenario_;
   const Trial& trial_;
+  const Runs runs_;
   const bool recovery_;
   const Care care_;
-  std::uint64_t seeds_ = 0;
+  std::uint64_t seeds_ = 0, accepted_ = 0;
+  std::set<std::size_t> rejected_;  // hashes of the candidates that did not fail in the same way
 };
 
 }  // namespace
@@ -212,7 +336,8 @@ std::vector<std::vector<Json>> simpler(const Json& scenario, const std::optional
   std::vector<Candidates> steps;
   const Care care = care_for(scenario, recovery);
   const auto add = [&](Candidates some) {
-    keep_simpler(some, scenario, care);
+    keep_simpler(some, size_of(scenario), care);
+    keep_allowed(some, scenario, care);
     steps.push_back(std::move(some));
   };
   const auto add_without = [&](const Json::json_pointer& place) {

@@ -5,6 +5,9 @@
 // as long as the trial says that the rule still breaks in the same way. Every step makes the
 // scenario simpler by one measure, so it ends, and shrinking what was shrunk changes nothing. Where
 // nothing helps any more, other seeds are tried: each change gives all that is random another turn.
+//
+// A run of unmodified programs is too slow for that. It gets only the passes that need few runs,
+// once, and keeps its nodes and its `config`.
 #pragma once
 
 #include <cstdint>
@@ -25,6 +28,7 @@ struct Look {
   std::vector<HistoryOperation> history;
   std::optional<Instant> broke;  // when the rule broke, where that is an instant
   std::string text = {};         // of the violation
+  std::vector<std::uint64_t> suspects = {};  // IDs of the operations that probably show it
 };
 
 struct Trial {

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "sim/scenario/parse.hpp"
+#include "sim/scenario/program_files.hpp"
+#include "sim/scenario/write_json.hpp"
 #include "sim/search/fuzz/shrink.hpp"
 #include "sim/world/random_faults/owed.hpp"
 #include "sim/world/registry.hpp"
@@ -15,7 +17,7 @@ void claim_what_is_owed(Json& scenario, Json like) {
   try {
     like["duration"] = "1000 h";
     like["until"]["recovered_for"] = "1 s";  // otherwise the history would be refused as too long
-    const Scenario parsed = parse_scenario("shrunk", like.dump());
+    const Scenario parsed = parse_scenario("shrunk", write_json(like));
     const auto owed = owed_within(parsed);
     if (!owed) return;
     const auto up = [](Duration d) { return seconds(d.ns() / 1'000'000'000 + 1); };
@@ -33,7 +35,7 @@ void claim_what_is_owed(Json& scenario, Json like) {
 
 bool enough_is_left(const Json& scenario) {
   try {
-    return leaves_enough(parse_scenario("shrunk", scenario.dump()));
+    return leaves_enough(parse_scenario("shrunk", write_json(scenario)));
   } catch (const ScenarioError&) {
     return false;
   }
@@ -50,7 +52,7 @@ Json guarded(Json scenario) {
 
 bool claims_what_is_owed(const Json& scenario) {
   try {
-    const Scenario parsed = parse_scenario("shrunk", scenario.dump());
+    const Scenario parsed = parse_scenario("shrunk", write_json(scenario));
     const auto& claimed = parsed.expect.recovers_within;
     if (!claimed) return true;
     const auto owed = owed_within(parsed);
@@ -68,6 +70,7 @@ bool rests_on_recovery(std::string_view rule) {
 
 bool rests_on_recovery(const Json& scenario, std::string_view rule) {
   const std::string named = scenario.value("protocol", "");
+  if (named == programs_protocol_name) return rule == "recovery" || rule == "restart";
   for (const Protocol& protocol : protocols()) {
     const ProtocolFormat& format = protocol.format;
     if (named != (format.program.empty() ? format.name : format.program)) continue;

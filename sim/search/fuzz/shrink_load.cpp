@@ -66,10 +66,10 @@ Json::json_pointer script_place(const Json& scenario) {
 
 bool makes_load(const Json& scenario) {
   if (tests_program(scenario)) return scenario["config"].contains("rate");
-  const Json load = scenario.value("workload", Json::object());
-  if (load.empty()) return false;
+  if (!scenario.contains("workload") || scenario["workload"].empty()) return false;
+  const Json& load = scenario["workload"];
   return load.contains("rate") || load.contains("think") || load.contains("operations") ||
-         load.contains("preset") || load.value("script", Json::array()).empty();
+         load.contains("preset") || !load.contains("script") || load["script"].empty();
 }
 
 std::optional<Json> scripted(const Json& scenario, const std::vector<HistoryOperation>& history) {

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "sim/scenario/parse.hpp"
+#include "sim/scenario/write_json.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
 #include "sim/world/random_faults/owed.hpp"
@@ -122,7 +123,7 @@ struct Demands {
 std::optional<Demands> demands_of(const Json& json) {
   Scenario scenario;
   try {
-    scenario = parse_scenario("shrunk", json.dump());
+    scenario = parse_scenario("shrunk", write_json(json));
   } catch (const ScenarioError&) {
     return std::nullopt;
   }

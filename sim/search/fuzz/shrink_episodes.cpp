@@ -1,0 +1,247 @@
+#include "sim/search/fuzz/shrink_episodes.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace lockstep::sim {
+namespace {
+
+constexpr Duration tenth = milliseconds(100);
+
+Duration time_under(const Json& object, const char* key, Duration otherwise = {}) {
+  if (!object.contains(key)) return otherwise;
+  return parse_duration(object[key].get<std::string>()).value_or(otherwise);
+}
+Duration length_of_run(const Json& scenario) {
+  return time_under(scenario, "duration", seconds(10));
+}
+Duration next_tenth(Duration time) { return tenth * (time.ns() / tenth.ns() + 1); }
+
+// A fault, with the faults that follow it by `after` alone.
+struct Episode {
+  Json faults = Json::array();
+  Duration start, end;  // the earliest start, and about the latest end
+};
+using Episodes = std::vector<Episode>;
+
+Episodes episodes_of(const Json& scenario) {
+  Episodes episodes;
+  for (const Json& fault : scenario.value("faults", Json::array())) {
+    const Duration lasts = time_under(fault, "after") + time_under(fault, "for");
+    if (fault.contains("after") && !fault.contains("when")) {
+      episodes.back().end = std::max(episodes.back().end, episodes.back().start + lasts);
+    } else {
+      const Json window = fault.value("random", fault);
+      const Duration start = time_under(window, "at", time_under(window, "from"));
+      episodes.push_back({Json::array(), start, start + lasts});
+    }
+    episodes.back().faults.push_back(fault);
+  }
+  return episodes;
+}
+
+Json with_episodes(Json scenario, const Episodes& episodes) {
+  Json& faults = scenario["faults"] = Json::array();
+  for (const Episode& one : episodes)
+    faults.insert(faults.end(), one.faults.begin(), one.faults.end());
+  return scenario;
+}
+
+// Replaces every instant in the scenario.
+Json retimed(Json scenario, const std::function<Duration(Duration)>& moved) {
+  const auto move = [&](Json& object) {
+    for (const char* key : {"at", "from", "until", "start", "stop"}) {
+      if (object.contains(key) && object[key].is_string())
+        object[key] = to_text(moved(time_under(object, key)));
+    }
+  };
+  scenario["duration"] = to_text(moved(length_of_run(scenario)));
+  for (Json& fault : scenario["faults"]) move(fault.contains("random") ? fault["random"] : fault);
+  if (!scenario.contains("workload")) return scenario;
+  move(scenario["workload"]);
+  if (!scenario["workload"].contains("script")) return scenario;
+  for (Json& line : scenario["workload"]["script"]) move(line);
+  return scenario;
+}
+
+Json ended_at(Json scenario, Duration end) {
+  Episodes episodes = episodes_of(scenario);
+  std::erase_if(episodes, [&](const Episode& one) { return one.start >= end; });
+  if (scenario.contains(script_place(scenario))) {
+    std::erase_if(scenario[script_place(scenario)].get_ref<Json::array_t&>(),
+                  [&](const Json& line) { return time_under(line, "at") >= end; });
+  }
+  return retimed(with_episodes(std::move(scenario), episodes),
+                 [&](Duration time) { return std::min(time, end); });
+}
+
+// Everything after the interval happens that much earlier.
+Json without_interval(const Json& scenario, Duration from, Duration length) {
+  return retimed(
+      scenario, [&](Duration time) { return time <= from ? time : std::max(from, time - length); });
+}
+
+std::vector<HistoryOperation> suspects_in(const Look& look) {
+  std::vector<HistoryOperation> named = look.history;
+  std::erase_if(named, [&](const HistoryOperation& one) {
+    return std::ranges::count(look.suspects, one.id) == 0;
+  });
+  return named;
+}
+
+// One node in place of all, and a list without one of its members.
+void add_fewer_victims(const Json& scenario, const Json::json_pointer& place, Candidates& out) {
+  const Json& victims = scenario[place];
+  if (victims.is_object() && victims.contains("who"))
+    return add_fewer_victims(scenario, place / "who", out);
+  if (victims == "all") {
+    for (const char* one : {"leader", "n1"}) out.emplace_back(scenario)[place] = one;
+  }
+  for (std::size_t i = 0; victims.is_array() && victims.size() > 1 && i < victims.size(); ++i)
+    out.emplace_back(scenario)[place].erase(i);
+}
+
+}  // namespace
+
+std::size_t count_episodes(const Json& scenario) { return episodes_of(scenario).size(); }
+
+bool cuts_off_episode(const Json& scenario) {
+  return std::ranges::any_of(episodes_of(scenario), [&](const Episode& one) {
+    return one.faults.size() > 1 && one.end >= length_of_run(scenario);
+  });
+}
+
+Candidates ended_early(const Json& scenario, const Look& seen) {
+  const auto named = suspects_in(seen);
+  Duration first = named.empty() ? Duration(0) : length_of_run(scenario), last;
+  for (const HistoryOperation& one : named) {
+    first = std::min(first, one.invoked.since_start());
+    last = std::max(last, std::max(one.invoked, one.returned).since_start());
+  }
+  if (named.empty()) last = seen.broke ? seen.broke->since_start() : length_of_run(scenario);
+  std::set<Duration> ends;
+  for (const Episode& one : episodes_of(scenario)) {
+    const Duration end = one.end + tenth * 2;  // a trigger fires some time after its `from`
+    if (end > first && end < last) ends.insert(next_tenth(end));
+  }
+  while (ends.size() > 3) ends.erase(std::prev(ends.end()));
+  ends.insert(next_tenth(last));
+  if (last >= length_of_run(scenario) && !named.empty()) ends.insert(next_tenth(first + tenth));
+  Candidates out;
+  for (const Duration end : ends) {
+    if (end < length_of_run(scenario)) out.push_back(ended_at(scenario, end));
+  }
+  return out;
+}
+
+// Most failures need only one fault, which is usually the last one that is left. Dropping a fault
+// changes the timing of all that follows, so that one gets other seeds too.
+Candidates single_episodes(const Json& scenario) {
+  const Episodes episodes = episodes_of(scenario);
+  Candidates out;
+  for (auto one = episodes.rbegin(); one != episodes.rend(); ++one)
+    out.push_back(with_episodes(scenario, {*one}));
+  for (std::uint64_t seed = 1; seed <= 2 && episodes.size() > 1; ++seed)
+    out.emplace_back(Json(out.front()))["seed"] = seed;
+  return out;
+}
+
+Json without_episode(const Json& scenario, std::size_t index) {
+  Episodes episodes = episodes_of(scenario);
+  episodes.erase(episodes.begin() + static_cast<std::ptrdiff_t>(index));
+  return with_episodes(scenario, episodes);
+}
+
+Candidates earlier_episode(const Json& scenario, std::size_t index, const Look& seen) {
+  const auto served =
+      std::ranges::find(seen.history, HistoryOperation::Outcome::ok, &HistoryOperation::outcome);
+  if (served == seen.history.end()) return {};
+  const Episodes episodes = episodes_of(scenario);
+  Duration from = next_tenth(served->returned.since_start() + tenth);
+  for (std::size_t before = 0; before < index; ++before)
+    from = std::max(from, episodes[before].end + tenth);
+  const Duration idle = tenth * ((episodes[index].start - from).ns() / tenth.ns());
+  if (idle < tenth * 3) return {};
+  // Whether the last operation before the fault is a write is a matter of chance.
+  return {without_interval(scenario, from, idle), without_interval(scenario, from, idle - tenth),
+          without_interval(scenario, from, tenth * (idle.ns() / tenth.ns() / 2))};
+}
+
+Candidates shorter_episode(const Json& scenario, std::size_t index) {
+  Episodes episodes = episodes_of(scenario);
+  Episode& one = episodes[index];
+  const Duration lasts = time_under(one.faults[0], "for");
+  if (one.faults.size() > 1) return {};
+  Candidates out;
+  for (const Duration length : {tenth, seconds(1), seconds(lasts.ns() / 2'000'000'000 + 1)}) {
+    if (length * 5 > lasts * 4) continue;
+    one.faults[0]["for"] = to_text(length);
+    const Duration from = one.start + length + tenth;
+    out.push_back(without_interval(with_episodes(scenario, episodes), from,
+                                   tenth * ((lasts - length).ns() / tenth.ns())));
+  }
+  return out;
+}
+
+// What a torn write keeps is random, which would make every later step a gamble.
+Candidates milder_faults(const Json& scenario) {
+  Candidates out;
+  for (std::size_t i = 0; i < scenario["faults"].size(); ++i) {
+    const Json& fault = scenario["faults"][i];
+    const Json::json_pointer place = Json::json_pointer("/faults") / i;
+    if (fault.contains(Json::json_pointer("/crash/torn")))
+      out.emplace_back(scenario)[place / "crash"] = fault["crash"]["who"];
+    for (const char* action : {"crash", "kill", "pause", "stall_disk", "slow_disk"}) {
+      if (fault.contains(action)) add_fewer_victims(scenario, place / action, out);
+    }
+  }
+  return out;
+}
+
+// A trigger that remains is part of the explanation: the failure needs that moment.
+Candidates plainer_triggers(const Json& scenario) {
+  Candidates out;
+  for (std::size_t i = 0; i < scenario["faults"].size(); ++i) {
+    const Json& fault = scenario["faults"][i];
+    const Json::json_pointer place = Json::json_pointer("/faults") / i;
+    if (!fault.contains("when")) continue;
+    const std::string when = fault["when"].get<std::string>();
+    const std::string subject = when.substr(0, when.find(' '));
+    Json timed = {{"at", to_text(next_tenth(time_under(fault, "from")))}};
+    for (const auto& [key, value] : fault.items()) {
+      if (key == "when" || key == "from" || key == "until" || key == "after") continue;
+      std::string text = value.dump();
+      if (const auto it = text.find("\"it\""); it != std::string::npos)
+        text.replace(it + 1, 2, subject);
+      timed[key] = Json::parse(text);
+    }
+    out.emplace_back(scenario)[place] = std::move(timed);
+    if (fault.contains("after")) out.emplace_back(scenario)[place].erase("after");
+  }
+  return out;
+}
+
+Candidates suspect_scripts(const Json& scenario, const Look& seen) {
+  const Instant end(length_of_run(scenario).ns());
+  const auto named = suspects_in(seen);
+  const auto as_script = [&](const auto& keeps) {
+    std::vector<HistoryOperation> kept;
+    for (const HistoryOperation& one : seen.history) {
+      if (one.invoked < end && keeps(one)) kept.push_back(one);  // the final reads are automatic
+    }
+    return scripted(scenario, kept).value_or(scenario);
+  };
+  const auto shares = [&](auto member) {
+    return [&named, member](const HistoryOperation& one) {
+      return std::ranges::find(named, one.*member, member) != named.end();
+    };
+  };
+  return {as_script(shares(&HistoryOperation::id)), as_script(shares(&HistoryOperation::key)),
+          as_script([](const HistoryOperation&) { return true; })};
+}
+
+}  // namespace lockstep::sim
