@@ -221,6 +221,8 @@ lockstep_test(demo default RUN cli/demo_test.py $<TARGET_FILE:lockstep>
 simulator_test(fuzz default fuzz/fuzz.py)
 simulator_test(fuzz.damaged_values default fuzz/damaged_values.py)
 supervisor_test(fuzz.programs default fuzz/programs_test.py)
+simulator_test(findings default python/findings_test.py WITH Protocols)
+supervisor_test(findings.programs default python/findings_test.py WITH Programs)
 simulator_test(python.fuzz_options default python/fuzz_options_test.py)
 simulator_test(campaigns default python/campaigns_test.py WITH Corpus SeveralFiles Slurm)
 simulator_test(campaigns.parallel default python/campaigns_test.py WITH Parallel PACKAGES parallel)

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "sim/scenario/moved_files.hpp"
+
 namespace lockstep::sim {
 
 bool runs_programs(const ProtocolFormat& format) {
@@ -12,14 +14,19 @@ bool runs_programs(const ProtocolFormat& format) {
 std::optional<std::string> found_beside(const std::string& wanted, const std::string& file,
                                         const std::vector<std::string>& files_from) {
   const std::filesystem::path own = std::filesystem::path(file).parent_path();
-  std::vector<std::filesystem::path> places{own / name_of_copy(wanted), own / wanted};
+  std::error_code missing;
+  std::vector<std::filesystem::path> folders;
+  // A generated scenario has only a name. The working directory may hold another project.
+  if (files_from.empty() || !own.empty() || std::filesystem::is_regular_file(file, missing))
+    folders.push_back(own);
+  for (const std::string& folder : files_from) folders.push_back(own / folder);
   for (const std::string& folder : files_from) {
-    places.push_back(own / folder / name_of_copy(wanted));
-    places.push_back(own / folder / wanted);
+    for (const auto& nearer : with_fewer_steps_up(folder)) folders.push_back(own / nearer);
   }
-  for (const std::filesystem::path& place : places) {
-    std::error_code missing;
-    if (std::filesystem::exists(place, missing)) return place.string();
+  for (const std::filesystem::path& folder : folders) {
+    for (const auto& place : {folder / name_of_copy(wanted), folder / wanted}) {
+      if (std::filesystem::exists(place, missing)) return place.string();
+    }
   }
   return std::nullopt;
 }

@@ -12,6 +12,7 @@
 #include "sim/base/file_extension.hpp"
 #include "sim/scenario/format_lookup.hpp"
 #include "sim/scenario/markup.hpp"
+#include "sim/scenario/moved_files.hpp"
 #include "sim/scenario/packed_text.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/scenario/parser_tables.hpp"
@@ -138,14 +139,21 @@ std::string with_renamed_companions(const std::string& text, const std::string& 
 
 std::optional<std::string> found_from(const std::string& wanted, const std::string& file) {
   const fs::path folder = fs::path(file).parent_path();
-  for (const fs::path& place :
-       {folder / name_of_copy(wanted), folder / wanted, folder / ".." / wanted,
-        fs::path("scenarios") / wanted, fs::path(wanted), folder / "../.." / wanted,
-        installed_scenarios() / wanted}) {
+  std::string found;
+  const auto is_at = [&found](const fs::path& place) {
     std::error_code error;
-    const fs::path candidate = place.lexically_normal();
-    if (fs::is_regular_file(candidate, error)) return candidate.string();
+    found = place.lexically_normal();
+    return fs::is_regular_file(found, error);
+  };
+  if (is_at(folder / name_of_copy(wanted)) || is_at(folder / wanted) ||
+      is_at(folder / ".." / wanted) || is_at(fs::path("scenarios") / wanted) || is_at(wanted) ||
+      is_at(folder / "../.." / wanted) || is_at(installed_scenarios() / wanted))
+    return found;
+  const std::vector<fs::path> nearer = with_fewer_steps_up(wanted);
+  for (const fs::path& path : nearer) {
+    if (is_at(folder / path)) return found;
   }
+  if (!nearer.empty() && is_at(nearer.front())) return found;
   return std::nullopt;
 }
 

@@ -10,6 +10,7 @@
 #include "sim/hosted/maelstrom/node.hpp"
 #include "sim/hosted/maelstrom/watched_fabric.hpp"
 #include "sim/hosted/simulation.hpp"
+#include "sim/scenario/moved_files.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/world/verdict.hpp"
 
@@ -159,6 +160,10 @@ Settings settings_of(const Scenario& scenario) {
   program = found_from(program, scenario.file).value_or(program);
   if (const auto problem = program_problem(program)) refuse("config.bin", *problem);
   program = std::filesystem::absolute(program).lexically_normal().string();
+  for (std::string& word : settings.command.arguments) {
+    const auto file = is_explicitly_relative(word) ? found_from(word, scenario.file) : std::nullopt;
+    if (file) word = std::filesystem::absolute(*file).lexically_normal().string();
+  }
   return settings;
 }
 

@@ -72,8 +72,9 @@ Json search_bounds(const Scenario& scenario, const explore::Report& report) {
 
 // The scenario's own expectations describe a whole run, so they are left out.
 std::string scheduled_scenario(const Scenario& scenario, const explore::Finding& finding,
-                               const std::string& kind) {
-  Json json = anchored(Json::parse(scenario.resolved), scenario.file);
+                               const std::string& kind, const std::string& file) {
+  const Json written = Json::parse(scenario.resolved);
+  Json json = put_down(anchored(written, scenario.file), written, file);
   for (const char* key : {"expect", "sweep", "why", "source", "values"}) json.erase(key);
   json["title"] = fmt::format("A path to the {} '{}'", kind, finding.name);
   if (!scenario.expect.may_violate.empty())
@@ -93,7 +94,7 @@ void write_search_findings(const Scenario& scenario, const explore::Report& repo
     Json& list = summary[kind + "s"];
     for (const explore::Finding& finding : findings) {
       const std::string file = fmt::format("{}-{}.json", kind, list.size() + 1);
-      folder.write(file, scheduled_scenario(scenario, finding, kind));
+      folder.write(file, scheduled_scenario(scenario, finding, kind, folder.partial() / file));
       list.push_back({{"name", finding.name},
                       {"text", finding.text},
                       {"schedule", finding.schedule},

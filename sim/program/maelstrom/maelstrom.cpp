@@ -15,6 +15,7 @@
 #include "sim/program/run/execute.hpp"
 #include "sim/program/words.hpp"
 #include "sim/scenario/reader.hpp"
+#include "sim/search/fuzz/anchor.hpp"
 #include "sim/search/fuzz/pretty.hpp"
 #include "sim/world/trace/client_story.hpp"
 #include "sim/world/trace/json_text.hpp"
@@ -86,7 +87,9 @@ void print_verdict(const RunRecord& record, const std::string& path) {
 std::string write_results(const TestOptions& options, const RunRecord& record,
                           const maelstrom::NodeLogs& logs) {
   RunFolder folder(options.out, *record.scenario);
-  folder.write("scenario.json", pretty(Json::parse(record.scenario->effective)));
+  const Json typed{{"config", Json::object({{"bin", options.bin}})}};
+  folder.write("scenario.json", pretty(put_down(Json::parse(record.scenario->effective), typed,
+                                                folder.partial() / "scenario.json")));
   logs.write(folder);
   write_run(folder, record);
   return folder.complete().string();

@@ -70,7 +70,8 @@ std::string TwinsRuns::save_findings(const std::string& runs,
     const auto path = folder / "findings" / fmt::format("run-{}.json", cells.front());
     if (cause.runs == 1) cause.first_file = path.string();
     require_writable(path.parent_path());
-    write_whole(path, pretty(anchored(scenario_of(std::stoull(cells.front())), scenario_.file)));
+    const Json written = scenario_of(std::stoull(cells.front()));
+    write_whole(path, pretty(put_down(anchored(written, scenario_.file), written, path)));
   }
   std::string summary;
   for (const auto& [name, cause] : causes)

@@ -14,7 +14,7 @@ namespace lockstep::sim {
 // REQUIRES: `scenario` was read from `file`.
 [[nodiscard]] Json anchored(Json scenario, const std::string& file);
 
-// For `file`: with the name as `written` has it, where that leads from there to the same file.
+// For `file`: the project's files get relative paths, those of `written` if they lead there.
 [[nodiscard]] Json put_down(Json scenario, const Json& written, const std::string& file);
 
 // Throws ScenarioError where the scenario can only be run on SimGrid.

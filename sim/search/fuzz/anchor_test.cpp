@@ -49,10 +49,11 @@ TEST_CASE("an anchored scenario is read anywhere, and put down with the name it 
   CHECK(read.network.regions->one_way[0][1] == milliseconds(20));
   CHECK(put_down(free, spread, file) == spread);
   CHECK(put_down(free, spread, elsewhere / "deeper/small.json") == spread);  // one folder above
-  // Where the name leads nowhere, or to others, the regions keep their full name.
-  CHECK(put_down(free, spread, "results/small.json") == free);
+  // A file outside of the project gets the full path.
+  CHECK(put_down(free, spread, "/nowhere/small.json") == free);
   std::ofstream(elsewhere / "deeper/here.json") << "{}";
-  CHECK(put_down(free, spread, elsewhere / "deeper/small.json") == free);
+  CHECK(put_down(free, spread, elsewhere / "deeper/small.json")["network"]["regions"] ==
+        "../here.json");
 
   Json none = spread;
   none.erase("network");
