@@ -150,6 +150,25 @@ class Corpus(Campaigns):
         self.assertEqual((moved["findings"]["unusable"], moved["runs"]["replayed"]), (0, runs))
         self.assertGreaterEqual(moved["findings"]["failed"], 3)
 
+    def test_protocols_of_the_same_name_keep_their_files(self):
+        larger = (PROTOCOL % False).replace("min_nodes=3, max_nodes=4", "min_nodes=5, max_nodes=5")
+        for name, source in (("a", PROTOCOL % True), ("b", larger), ("checkout", PROTOCOL % True)):
+            self.protocol(source)
+            (self.folder / name).mkdir()
+            (self.folder / "p.py").rename(self.folder / name / "p.py")
+        self.fuzz("1..30", "--corpus", "c", code=1, protocol="a/p.py")
+        of_a = self.stored()
+        other = self.fuzz("1..12", "--corpus", "c", protocol="b/p.py")["corpus"]
+        self.assertEqual((other["files_of_others"], other["warnings"]), (len(of_a), []))
+        both = self.stored()
+        self.assertLess(of_a.items(), both.items())
+        twin = self.fuzz("1", "--corpus", "c", code=1, protocol="checkout/p.py")["corpus"]
+        self.assertGreater(twin["findings"]["failed"], 0)
+        self.assertLessEqual(both.items(), self.stored().items())
+        (self.folder / "a").rename(self.folder / "moved")
+        self.fuzz("1..12", "--corpus", "c", protocol="b/p.py")
+        self.assertLess(of_a.items(), self.stored().items())
+
     def test_a_protocol_is_not_blamed_for_faults_that_it_no_longer_tolerates(self):
         self.protocol(PROTOCOL % True)
         self.fuzz("1..60", "--corpus", "c", code=1)

@@ -103,6 +103,10 @@ void Corpus::load_finding(const fs::path& file) {
   FindingFile& known = finding_files_[file];
   try {
     const Json stored = Document::load(file).json();
+    if (stored_for(stored, plan_, findings_folder_) == StoredFor::another_subject) {
+      finding_files_.erase(file);
+      return borrow_finding(file, stored);
+    }
     const std::string stem = file.stem(), suffix = "-" + content_name(stored);
     if (stem.ends_with(suffix)) known.kind = stem.substr(0, stem.size() - suffix.size());
     known.bytes = json_text(stored).size();
@@ -113,12 +117,31 @@ void Corpus::load_finding(const fs::path& file) {
   }
 }
 
+// The other subject may be this protocol in another checkout, whose findings must not get lost.
+// Only a protocol declares enough to tell whether the scenario is fair to it.
+void Corpus::borrow_finding(const fs::path& file, const Json& stored) {
+  if (!plan_.programs.empty()) {
+    ++foreign_files_;
+    return;
+  }
+  try {
+    findings_.push_back({file, restored_scenario(stored, plan_, file)});
+  } catch (const ScenarioError&) {
+    ++foreign_files_;
+  }
+}
+
 // Only an unchanged file is certain to have the form that the generator can continue.
 void Corpus::load_run(const fs::path& file) {
-  run_files_.insert(file);
+  StoredFor subject = StoredFor::this_subject;  // any campaign may delete a damaged file
   try {
     const Json stored = Document::load(file).json();
     if (file.stem() == content_name(stored) && stored.value("format", 0) == 1) {
+      subject = stored_for(stored.at("scenario"), plan_, runs_folder_);
+      if (subject == StoredFor::another_subject) {
+        ++foreign_files_;
+        return;
+      }
       runs_.push_back({file, restored_scenario(stored.at("scenario"), plan_, file),
                        Duration(stored.at("pace_ns").get<std::int64_t>())});
     } else {
@@ -126,13 +149,17 @@ void Corpus::load_run(const fs::path& file) {
     }
   } catch (const ScenarioError&) {
     ++unusable_runs_;  // the summary has the number, and new runs take their place
+    may_share_folder_ = may_share_folder_ || subject == StoredFor::unknown;
   }
+  run_files_.insert(file);
+  if (subject == StoredFor::unknown) unclaimed_runs_.insert(file);
 }
 
 void Corpus::replayed_finding(const CorpusEntry& finding, const RunEnd& end) {
   ++replayed_findings_;
   if (end.finding()) ++failed_findings_;
   if (end.kind == RunEnd::Kind::undecided) ++undecided_findings_;
+  if (!finding_files_.contains(finding.file)) return;  // it is borrowed
   finding_files_.at(finding.file).state =
       end.finding() ? FindingFile::State::fails : FindingFile::State::passes;
 }
@@ -220,6 +247,7 @@ void Corpus::save_runs() {
   for (const guided::CoveringRun& run : cover_.runs()) {
     if (!run.file.empty()) needed.insert(run.file);
   }
+  if (may_share_folder_) needed.insert(unclaimed_runs_.begin(), unclaimed_runs_.end());
   for (const std::string& file : run_files_) {
     if (!needed.contains(file)) delete_corpus_file(file);
   }
@@ -236,6 +264,10 @@ std::string Corpus::text() const {
     if (unusable_runs_ > 0) text += fmt::format(", {} no longer usable", unusable_runs_);
     text += fmt::format(", {} stored; {} states, {} of them new\n", run_files_.size(),
                         cover_.states(), cover_.states() - known_states_);
+  }
+  if (foreign_files_ > 0) {
+    text += fmt::format("corpus {}: {} files not replayed; they belong to another {}\n",
+                        folder_.string(), foreign_files_, folder_.filename().string());
   }
   for (const std::string& warning : warnings_) text += warning + "\n";
   return text;
@@ -254,6 +286,7 @@ Json Corpus::json() const {
        {{"replayed", replayed_runs_}, {"unusable", unusable_runs_}, {"stored", run_files_.size()}}},
       {"states", cover_.states()},
       {"new_states", cover_.states() - known_states_},
+      {"files_of_others", foreign_files_},
       {"warnings", warnings_}};
 }
 

@@ -62,6 +62,7 @@ class Corpus {
   };
 
   void load_finding(const std::filesystem::path& file);
+  void borrow_finding(const std::filesystem::path& file, const Json& stored);
   void load_run(const std::filesystem::path& file);
   void write(const std::filesystem::path& file, const std::string& content) const;
   void prune_findings();
@@ -73,6 +74,9 @@ class Corpus {
   std::vector<CorpusEntry> findings_, runs_;
   std::map<std::string, FindingFile> finding_files_;
   std::set<std::string> run_files_;
+  std::set<std::string> unclaimed_runs_;  // those of run_files_ whose subject is unknown
+  bool may_share_folder_ = false;         // one of them does not fit, so none of them is deleted
+  std::size_t foreign_files_ = 0;         // of other subjects, and not replayed
   guided::StateCover cover_;
   std::vector<std::string> warnings_;
   std::size_t replayed_findings_ = 0, failed_findings_ = 0, undecided_findings_ = 0;

@@ -20,6 +20,29 @@ namespace lockstep::sim {
 namespace {
 
 constexpr const char* corpus_source = "Stored by lockstep fuzz --corpus";
+constexpr std::string_view subject_entry = " [subject: ";  // the last entry of the source
+
+// The file that the campaign tests, relative to `folder`. Empty for a built-in protocol.
+std::string subject_path(const CampaignPlan& plan, const std::filesystem::path& folder) {
+  const std::string& program = protocol_named(plan.protocol).format.program;
+  const std::string& file = program.empty() ? plan.programs : program;
+  if (file.empty()) return "";
+  return std::filesystem::absolute(file).lexically_normal().lexically_relative(
+      std::filesystem::absolute(folder).lexically_normal());
+}
+
+// Earlier releases wrote no entry, but their findings have the path of the protocol.
+std::string stored_subject_path(const Json& scenario) {
+  const auto text = [&](const char* key) {
+    return scenario.contains(key) && scenario[key].is_string() ? scenario.value(key, "") : "";
+  };
+  const std::string source = text("source");
+  if (!source.starts_with(corpus_source)) return "";
+  const std::size_t entry = source.find(subject_entry);
+  if (entry == source.npos) return text("protocol");
+  const std::size_t from = entry + subject_entry.size();
+  return source.substr(from, source.size() - from - 1);
+}
 
 std::string excess_entry(const std::string& excess) { return " [exceeds: " + excess + "]"; }
 
@@ -121,19 +144,30 @@ Json stored_scenario(Json scenario, const CampaignPlan& plan, const std::filesys
     source += excess_entry(excess);
   for (const ShortDeadline& deadline : short_deadlines(scenario, parsed))
     source += excess_entry(deadline.key);
+  if (const std::string subject = subject_path(plan, folder); !subject.empty())
+    source += std::string(subject_entry) + subject + "]";
   scenario["source"] = source;
-  const auto base = std::filesystem::absolute(folder).lexically_normal();
-  for (const char* key : keys_of_files) {
-    const Json name = scenario.value(pointer_to(key), Json());
-    if (!name.is_string()) continue;
-    const std::filesystem::path path = name.get<std::string>();
-    if (path.is_absolute()) scenario[pointer_to(key)] = path.lexically_relative(base).string();
-  }
-  return scenario;
+  return put_down(std::move(scenario), plan.written, folder / "stored.json");
+}
+
+StoredFor stored_for(const Json& scenario, const CampaignPlan& plan,
+                     const std::filesystem::path& folder) {
+  const std::string own = subject_path(plan, folder), stored = stored_subject_path(scenario);
+  if (own.empty() || stored == own) return StoredFor::this_subject;
+  const auto from_folder = [&](const std::string& path) {
+    return std::filesystem::absolute(folder / path).lexically_normal();
+  };
+  std::error_code missing;
+  if (!std::filesystem::is_regular_file(from_folder(stored), missing)) return StoredFor::unknown;
+  return std::filesystem::equivalent(from_folder(stored), from_folder(own), missing)
+             ? StoredFor::this_subject
+             : StoredFor::another_subject;
 }
 
 Json restored_scenario(Json scenario, const CampaignPlan& plan, const std::string& file) {
   if (!scenario.is_object()) throw ScenarioError(file, {}, "top level", "expected an object");
+  const bool is_foreign = stored_for(scenario, plan, std::filesystem::path(file).parent_path()) ==
+                          StoredFor::another_subject;
   const ProtocolFormat& format = protocol_named(plan.protocol).format;
   scenario["protocol"] = format.program.empty() ? format.name : format.program;
   const std::string source = scenario["source"].is_string() ? scenario.value("source", "") : "";
@@ -151,7 +185,7 @@ Json restored_scenario(Json scenario, const CampaignPlan& plan, const std::strin
   if (!plan.settings.ignored.empty()) scenario["expect"]["ignore"] = plan.settings.ignored;
   if (!is_generated) return scenario;
   const auto is_new = [&](const std::string& excess) {
-    return source.find(excess_entry(excess)) == source.npos;
+    return is_foreign || source.find(excess_entry(excess)) == source.npos;
   };
   for (const std::string& excess : exceeded_assumptions(scenario, parsed)) {
     if (!is_new(excess)) continue;

@@ -6,6 +6,7 @@
 // lists the assumptions that it exceeded when it was stored, and it may exceed no others later.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <string>
 
@@ -15,6 +16,12 @@ namespace lockstep::sim {
 
 // The result names files by paths that are relative to `folder`.
 [[nodiscard]] Json stored_scenario(Json scenario, const CampaignPlan& plan,
+                                   const std::filesystem::path& folder);
+
+// Subjects whose files have the same name share a folder of the corpus, so the `source` also has
+// the subject's path. The subject is unknown if that path is missing or leads nowhere.
+enum class StoredFor : std::uint8_t { this_subject, another_subject, unknown };
+[[nodiscard]] StoredFor stored_for(const Json& scenario, const CampaignPlan& plan,
                                    const std::filesystem::path& folder);
 
 // Gives the scenario the campaign's protocol and ignored rules, and the deadlines that the protocol
