@@ -13,6 +13,7 @@ import math
 import pathlib
 import re
 import shutil
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -103,6 +104,37 @@ def measure(bugs: list[Bug], flags: argparse.Namespace, results: Results, scratc
     return succeeded
 
 
+def first_shrunk(program: str, protocol: pathlib.Path, first: int, cpu_limit: float) -> tuple[float, int] | None:
+    """Returns the CPU seconds of fuzz and shrink, and the sum of the finding's nodes, faults and operations."""
+    done, fuzzing = run_with_cpu_limit([program, "fuzz", str(protocol), "--seeds",
+                                        f"{first}..{first + CAMPAIGNS_APART - 1}", "--jobs", "1", "--stop-at", "1",
+                                        "--out", str(protocol.parent / "findings"), "--json"], cpu_limit)
+    if fuzzing >= cpu_limit or not (found := summary_of(done)["firsts"]):
+        return None
+    done, shrinking = run_with_cpu_limit([program, "shrink", found[0]["file"], "--seconds=86400", "--json"], math.inf)
+    small = summary_of(done)
+    return fuzzing + shrinking, small["nodes"] + small["faults"] + small["operations"]
+
+
+def compare(bugs: list[Bug], flags: argparse.Namespace, scratch: pathlib.Path) -> bool:
+    """Returns whether the program had a finding in each campaign in which the other one had."""
+    ratios, lost, larger = [], 0, 0
+    for bug in bugs:
+        protocol = bug.plant(scratch)
+        for first in range(1, flags.campaigns * CAMPAIGNS_APART, CAMPAIGNS_APART):
+            old, new = (first_shrunk(one, protocol, first, flags.cpu_seconds) for one in (flags.against, flags.program))
+            texts = (f"{one[0]:.2f} CPU s, size {one[1]}" if one else "not found" for one in (old, new))
+            print(f"{bug.name} from seed {first}: {' -> '.join(texts)}", flush=True)
+            if old and new:
+                ratios.append(new[0] / old[0])
+                larger += new[1] > old[1]
+            elif old:
+                lost += 1
+    mean = statistics.geometric_mean(ratios) if ratios else math.nan
+    print(f"{len(ratios)} pairs: {mean:.2f} times the CPU time (geometric mean), {larger} larger, {lost} lost")
+    return lost == 0
+
+
 def parse(arguments: list[str], bugs: list[Bug]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="lockstep mutants examples", description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -114,10 +146,13 @@ def parse(arguments: list[str], bugs: list[Bug]) -> argparse.Namespace:
     add("--seeds", type=int, default=5000, help="seeds for each correct protocol; 0 skips them (%(default)s)")
     add("--jobs", type=int, default=2, help="processes for the correct protocols (%(default)s)")
     add("--out", type=pathlib.Path, default=ROOT / "results", help="folder for example_bugs.md and .json (results)")
+    add("--against", metavar="PROGRAM", help="only compare the time to the first shrunk finding with this simulator")
     add("--check", action="store_true", help="only run each bug's scenario, with and without its patch")
     flags = parser.parse_args(arguments)
     if min(flags.campaigns, flags.seeds) < 0 or flags.campaigns == flags.seeds == 0:
         parser.error("--campaigns and --seeds must not be negative, and only one of them may be 0")
+    if flags.against and (flags.check or not flags.campaigns):
+        parser.error("--against needs campaigns; omit --check and --campaigns 0")
     if flags.jobs < 1 or not 0 < flags.cpu_seconds < math.inf:
         parser.error("--jobs and --cpu-seconds must be positive")
     known = {name for bug in bugs for name in (bug.name, bug.protocol, bug.set)}
@@ -135,6 +170,8 @@ def run(arguments: list[str]) -> int:
     chosen = [bug for bug in bugs if not flags.names or {bug.name, bug.protocol, bug.set} & set(flags.names)]
     with tempfile.TemporaryDirectory() as folder:
         scratch = pathlib.Path(folder)
+        if flags.against:
+            return 0 if compare(chosen, flags, scratch) else 1
         if not flags.check:
             return 0 if measure(chosen, flags, Results(flags.out, {bug.name for bug in bugs}), scratch) else 1
         for bug in chosen:

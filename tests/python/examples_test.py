@@ -60,6 +60,7 @@ class Examples(Project):
         words = (EASY_BUG, "--campaigns", "1", "--jobs", "1")
         self.assertIn("development: 1 of 1", self.benchmark(*words, "--seeds", "2"))
         self.assertIn("development: 0 of 1", self.benchmark(*words, "--seeds", "0", "--cpu-seconds", "0.001", code=1))
+        self.assertRegex(self.benchmark(*words, "--against", PROGRAM), "1 pairs: .* 0 larger, 0 lost")
         self.assertEqual(json.loads((self.folder / "example_bugs.json").read_text())["correct"]["swim"]["runs"], 2)
         self.assertIn("unknown name 'raft'", self.benchmark("raft", code=64))
 
