@@ -149,7 +149,7 @@ class Cycles(Searching):
     def test_an_unfair_cycle_is_no_violation_and_bounds_are_named(self):
         self.example("polling", broken=False)
         self.assertEqual(self.search("--strict")["caveats"], [])
-        self.assertIn("timers_wait cut possible cycles", self.search(timers_wait=True, code=1)["undecided"])
+        self.assertIn("timers_wait cut possible cycles", self.search(timers_wait=True, code=2)["undecided"])
         self.example("polling", broken=True)
         self.assertEqual(len(self.cycle("--depth-first")), 3)
         self.example("retransmission", broken=False)
@@ -179,10 +179,30 @@ class Cycles(Searching):
     @at_end
     def never_reached(cluster):
         raise ValueError()""")
-        self.assertEqual(self.search()["caveats"], [f"'{rule}' does not stay true on a fair cycle"
-                                                    for rule in ("other", "served")])
+        found = self.search("--all", code=1)["violations"]
+        self.assertCountEqual([one["name"] for one in found if "does not stay true" in one["text"]],
+                              ["other", "served"])
         self.write("program", PROGRAM)
         self.assertEqual(len(self.cycle(rule="late", keys={"protocol": "./program"})), 2)
+
+    def test_a_condition_that_a_timer_makes_false_again_is_not_judged(self):
+        self.table("1 new start ON +t; 1 ON t off +t; 1 off t ON +t")
+        self.assertEqual(self.search()["caveats"], ["'served' does not stay true on a fair cycle"])
+        self.assertIn("served on cycles", self.search("--strict", code=2)["undecided"])
+
+    def test_the_verdict_says_what_check_end_did_not_check(self):
+        self.nodes = 2
+        self.protocol("""
+    class Half(Machine):
+        service = Register(Get, Put)
+
+        def start(self):
+            self.store = {}
+
+        @on_request
+        def serve(self, operation: Get | Put):
+            return operation.apply(self.store) if self.id == 1 else None""")
+        self.assertRegex(str(self.search()["caveats"]), "check_end had no liveness.*every operation gets a reply")
 
     def test_timers_fire_by_deadline(self):
         self.nodes = 1
@@ -220,7 +240,9 @@ def promela(rules, losses, timers_wait):
                         if (key[0], key[2]) == (int(node), name))
         lines += [f"active proctype p_{event}() {{ do :: d_step {{ {event} > 0{quiet} -> {event}--; "
                   f"if {cases}:: else -> skip fi }}; skip od }}"]
-    return "\n".join([*lines, "ltl served { [] <> (at1 < 100 && at2 < 100 && at3 < 100) }", ""])
+    served = "(at1 < 100 && at2 < 100 && at3 < 100)"
+    timers = " + ".join(["0", *(event for event in events if event[0] == "t")])
+    return "\n".join([*lines, f"ltl served {{ ([] <> {served}) && ((<> [] {served}) || ([] <> ({timers} > 0))) }}", ""])
 
 
 class Spin(Searching):

@@ -179,7 +179,7 @@ class Explore(Project):
         self.assertEqual(self.search(timers=4)["states"], 25)
         self.assertEqual(self.search(timers="unlimited", clocks="frozen")["states"], 4)
         self.assertEqual(self.search("--memory", "1", timers="unlimited", code=2)["verdict"], "stopped")
-        self.assertEqual(self.search(timers={"blinc": 1}, code=1)["unreached"], ["a timer named 'blinc'"])
+        self.assertEqual(self.search(timers={"blinc": 1}, code=2)["unreached"], ["a timer named 'blinc'"])
 
     def test_the_benchmark(self) -> None:
         self.environment["PATH"] = ""  # compiling SPIN's verifier takes seconds

@@ -8,6 +8,7 @@
 #include "sim/program/run/scenario_flags.hpp"
 #include "sim/program/words.hpp"
 #include "sim/scenario/formats.hpp"
+#include "sim/search/explore/start.hpp"
 #include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
@@ -26,13 +27,16 @@ struct ExploreFlags {
 int search_exit_code(const explore::Report& report) {
   if (!report.violations.empty()) return exit_violated;
   if (!report.stopped.empty()) return NotesInterrupts::came() ? exit_interrupted : exit_undecided;
-  if (!report.unreached.empty()) return exit_violated;
-  return report.undecided.empty() ? exit_pass : exit_undecided;
+  if (!report.undecided.empty()) return exit_undecided;
+  return report.unreached.empty() ? exit_pass : exit_violated;
 }
 
 // The defaults of the key `explore` depend on the rest of the scenario.
 Scenario load_for_search(ScenarioFlags flags) {
-  if (!flags.load().exploration) flags.settings.emplace_back("explore={}");
+  Scenario scenario = flags.load();
+  explore::require_copyable_nodes(scenario);
+  if (scenario.exploration) return scenario;
+  flags.settings.emplace_back("explore={}");
   return flags.load();
 }
 

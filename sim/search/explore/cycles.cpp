@@ -6,6 +6,7 @@
 #include <numeric>
 
 #include "sim/check/state_key.hpp"
+#include "sim/hosted/definition.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/ignored_rules.hpp"
@@ -32,6 +33,13 @@ std::vector<Id> duties_fulfilled_by(const Move& move, const Step* step) {
 const Violation* violation_of_rule(const std::vector<Violation>& all, const std::string& rule) {
   const auto found = std::ranges::find(all, rule, &Violation::rule);
   return found == all.end() ? nullptr : &*found;
+}
+
+// A timer may fire at any time in a search, and an early timeout unsettles even a correct protocol.
+// A condition that keeps turning false is therefore a violation only where no timer is pending.
+bool includes_timer(const Model& model, const std::vector<Id>& duties) {
+  return std::ranges::any_of(
+      duties, [&](Id duty) { return model.nodes.input(duty).kind == Input::Kind::timer; });
 }
 
 // The cluster can return to a state only if some node can. This test is cheap.
@@ -69,6 +77,7 @@ class CycleFinder {
       };
       if (std::ranges::any_of(verdicts_, is_false)) found_.coverage.unsteady.insert(rule);
     }
+    if (found_.livelocks.empty()) add_unsteady_cycles();
     if (found_.livelocks.empty() && has_livelock_with_held_timers())
       found_.coverage.cut_by.insert(model_.plan.timers_wait ? "timers_wait" : "timer_order");
     return std::move(found_);
@@ -142,11 +151,27 @@ class CycleFinder {
         if (violation_of_rule(verdict_at(vertex), rule) != nullptr) unsettled.push_back(vertex);
       }
     }
-    for (const auto& component : graph_.fair_components(std::move(unsettled))) {
+    return add_cycle_among(std::move(unsettled), rule);
+  }
+
+  void add_unsteady_cycles() {
+    for (const std::string& rule : found_.coverage.unsteady) {
+      if (!must_stay_true(model_.scenario, rule)) continue;
+      std::vector<Id> untimed = all_vertices(graph_);
+      std::erase_if(untimed, [&](Id vertex) {
+        return includes_timer(model_, graph_.vertices[vertex].duties);
+      });
+      add_cycle_among(std::move(untimed), rule);
+    }
+  }
+
+  // Looks for a fair cycle that begins in a state in which the condition is false.
+  bool add_cycle_among(std::vector<Id> vertices, const std::string& rule) {
+    for (const auto& component : graph_.fair_components(std::move(vertices))) {
       for (const Id vertex : component) {
-        const Violation& violation = *violation_of_rule(verdict_at(vertex), rule);
-        if (violation.text.empty()) continue;
-        add_cycle(violation, component, vertex);
+        const Violation* const violation = violation_of_rule(verdict_at(vertex), rule);
+        if (violation == nullptr || violation->text.empty()) continue;
+        add_cycle(*violation, component, vertex);
         return true;
       }
     }
@@ -214,10 +239,10 @@ std::string why_no_fair_cycle(Model& model, const Followed& followed) {
   return {};
 }
 
-std::string cycle_remark(const Model& model, const Followed& followed) {
+std::string cycle_remark(const Model& model, const Followed& followed, const char* failure) {
   const std::size_t length = followed.cycle.size();
-  std::string text = fmt::format("; it never comes true on a fair cycle of {} step{}", length,
-                                 length == 1 ? "" : "s");
+  std::string text =
+      fmt::format("; it {} on a fair cycle of {} step{}", failure, length, length == 1 ? "" : "s");
   std::set<std::string> off;
   for (const Id node : followed.state.nodes) {
     for (const auto& timer : model.nodes.state(node).timer_choices) {
@@ -242,6 +267,11 @@ std::vector<std::string> liveness_rules(const Scenario& scenario, const CheckedR
   return names;
 }
 
+bool must_stay_true(const Scenario& scenario, const std::string& rule) {
+  const auto& definition = scenario.format->definition;
+  return definition && std::ranges::count(definition->description().liveness, rule) > 0;
+}
+
 FoundCycles find_cycles(Model& model, const StateSet& states, const std::vector<StateRef>& expanded,
                         const std::function<bool()>& stopped) {
   if (!can_a_node_repeat(model.nodes)) return {};
@@ -263,18 +293,26 @@ std::vector<Violation> judge_cycle(Model& model, Followed& followed) {
                                            : "a cycle is judged only with explore.check_end";
   if (!followed.obstacle.empty()) return {};
   const auto rules = liveness_rules(model.scenario, model.checkers->rules());
-  std::vector<Violation> lasting;
+  Transitions transitions(model, Transitions::Mode::schedule);
+  std::vector<Violation> lasting, unsteady;
   for (const State& state : followed.cycle) {
     const auto found = model.checkers->check_liveness(state.checker, state.nodes);
     for (const Violation& one : found) {
       if (is_guard(one.rule)) return {one};
-      if (&state == &followed.cycle.front() && !one.text.empty() &&
-          std::ranges::count(rules, one.rule) > 0 && !violation_of_rule(lasting, one.rule))
-        lasting.push_back({one.rule, one.text + cycle_remark(model, followed), nobody, {}});
+      if (&state != &followed.cycle.front() || one.text.empty() ||
+          std::ranges::count(rules, one.rule) == 0 || violation_of_rule(lasting, one.rule))
+        continue;
+      const auto described = [&](const char* failure) {
+        return Violation{one.rule, one.text + cycle_remark(model, followed, failure), nobody, {}};
+      };
+      lasting.push_back(described("never comes true"));
+      if (must_stay_true(model.scenario, one.rule))
+        unsteady.push_back(described("does not stay true"));
     }
+    if (includes_timer(model, transitions.duties(state))) unsteady.clear();
     std::erase_if(lasting, [&](auto& one) { return !violation_of_rule(found, one.rule); });
   }
-  return lasting;
+  return lasting.empty() ? unsteady : lasting;
 }
 
 }  // namespace lockstep::sim::explore

@@ -1,4 +1,5 @@
-// Livelocks: fair cycles of states in all of which a liveness condition is false.
+// Livelocks: fair cycles of states on which a liveness condition does not come true, or does not
+// stay true.
 //
 // A search stores no transitions. To find cycles, this file tries the moves of the stored states
 // again. Faults and requests are counted in the state, so no cycle contains one.
@@ -13,6 +14,9 @@ namespace lockstep::sim::explore {
 // The conditions to judge on cycles. None without `check_end`.
 [[nodiscard]] std::vector<std::string> liveness_rules(const Scenario& scenario,
                                                       const CheckedRules& rules);
+
+// True for `eventually`. The liveness of a ready-made check is false whenever new work is pending.
+[[nodiscard]] bool must_stay_true(const Scenario& scenario, const std::string& rule);
 
 struct Livelock {
   Violation violation;

@@ -1,6 +1,7 @@
 #include "sim/search/explore/start.hpp"
 
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/program_files.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/search/explore/traitors.hpp"
 #include "sim/search/fuzz/anchor.hpp"
@@ -51,6 +52,7 @@ bool may_be_active(const Fault& fault, Instant at) {
 }
 
 void require_explorable(const Scenario& scenario) {
+  require_copyable_nodes(scenario);
   require_loop(scenario);
   if (scenario.nodes > Exploration::max_nodes)
     refuse(scenario, "nodes",
@@ -85,6 +87,15 @@ const Exploration& plan_of(const Scenario& scenario) {
 
 void refuse(const Scenario& scenario, const std::string& path, const std::string& message) {
   throw ScenarioError(scenario.file, {}, path, message);
+}
+
+void require_copyable_nodes(const Scenario& scenario) {
+  const bool is_maelstrom = scenario.protocol == "maelstrom";
+  if (!is_maelstrom && !runs_programs(*scenario.format)) return;
+  refuse(scenario, "protocol",
+         std::string(is_maelstrom ? "Maelstrom" : "whole") +
+             " programs cannot be explored, because a search cannot copy a process; use 'run' or "
+             "'fuzz'");
 }
 
 Outcome run_directed(const Scenario& scenario, RunOptions options, const Visit& visit) {

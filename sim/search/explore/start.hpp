@@ -18,6 +18,9 @@ using Visit = std::function<void(DirectedWorld&)>;
 [[noreturn]] void refuse(const Scenario& scenario, const std::string& path,
                          const std::string& message);
 
+// Throws ScenarioError if the nodes are processes, whose state a search cannot copy.
+void require_copyable_nodes(const Scenario& scenario);
+
 // Calls `visit` after the last event at `explore.from`, and then ends the run. Throws ScenarioError
 // if the scenario cannot be explored.
 [[nodiscard]] Outcome run_directed(const Scenario& scenario, RunOptions options,

@@ -41,8 +41,22 @@ void list_cycle_checks(const Scenario& scenario, Report& report) {
                             "drop_ignored under explore");
     } else if (!report.cycles.cut_by.empty()) {
       report.checks.skipped(rule + " on cycles", cut_cycles(report), cycle_remedy(report));
+    } else if (report.cycles.unsteady.contains(rule) && must_stay_true(scenario, rule)) {
+      report.checks.skipped(
+          rule + " on cycles",
+          "timers that fire too early may be why the condition keeps turning false",
+          "turn those timers off in explore.timers, or use run or fuzz");
     }
   }
+}
+
+void qualify_end_checks(const Scenario& scenario, Report& report) {
+  if (!plan_of(scenario).check_end) return;
+  const auto is_only_guard = [](const std::string& rule) { return is_guard(rule); };
+  if (std::ranges::all_of(report.rules.at_end, is_only_guard) && report.rules.partly.empty())
+    report.caveats.emplace_back("check_end had no liveness condition or final invariant to check");
+  if (hosted::service_of(*scenario.format) != nullptr)
+    report.caveats.emplace_back("a search does not check that every operation gets a reply");
 }
 
 // The rules that were checked in end states or on cycles.
@@ -196,6 +210,7 @@ void qualify_verdict(const Scenario& scenario, Report& report) {
     report.caveats.push_back(cut_cycles(report) + ", so a livelock may be missed");
   for (const std::string& rule : report.cycles.unsteady)
     report.caveats.push_back(in_quotes(rule) + " does not stay true on a fair cycle");
+  qualify_end_checks(scenario, report);
   if (!no_decision.empty()) {
     report.caveats.push_back(no_decision);
   } else if (!tested_an_invariant(scenario, report, false)) {
