@@ -3,54 +3,20 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <cctype>
 #include <cmath>
 #include <cstdlib>
 #include <filesystem>
-#include <initializer_list>
+#include <functional>
 #include <map>
 #include <set>
 #include <utility>
 
+#include "sim/scenario/table_headings.hpp"
 #include "sim/scenario/table_text.hpp"
 #include "sim/scenario/units.hpp"
 
 namespace lockstep::sim {
 namespace {
-
-// The words of a heading or a unit, in lower case: "RTT_avg (µs)" has "rtt", "avg" and "µs".
-std::vector<std::string> heading_words(const std::string& heading) {
-  std::vector<std::string> terms(1);
-  for (const char c : heading) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) != 0 || byte >= 0x80) {
-      terms.back() += static_cast<char>(std::tolower(byte));
-    } else if (!terms.back().empty()) {
-      terms.emplace_back();
-    }
-  }
-  if (terms.back().empty()) terms.pop_back();
-  return terms;
-}
-
-using HeadingWords = std::initializer_list<std::string_view>;
-
-bool heading_has(const std::string& heading, HeadingWords wanted) {
-  const std::vector<std::string> terms = heading_words(heading);
-  return std::ranges::find_first_of(terms, wanted) != terms.end();
-}
-
-// In nanoseconds; 0 if the heading names no unit. "US regions" and "City's name" name none.
-double unit_in_heading(const std::string& heading) {
-  const std::vector<std::string> terms = heading_words(heading);
-  const std::string last =
-      terms.empty() || heading.find("US") != std::string::npos ? "" : terms.back();
-  if (heading_has(heading, {"ms", "msec", "millis", "milliseconds"})) return 1e6;
-  if (last == "us" || heading_has(heading, {"µs", "μs", "usec", "micros", "microseconds"}))
-    return 1e3;
-  if (last == "ns" || heading_has(heading, {"nsec", "nanos", "nanoseconds"})) return 1;
-  return last == "s" || last == "sec" || last == "secs" || last == "seconds" ? 1e9 : 0;
-}
 
 bool means_no_value(const std::string& cell) {
   if (!cell.empty() && is_digit(cell.front())) return false;
@@ -74,9 +40,11 @@ class RoundTripTable {
     const auto is_title = [](const TableRow& row) {
       return std::ranges::count(row.cells, "") + 1 >= std::ssize(row.cells);
     };
-    for (; rows_.size() > 2 && is_title(rows_.front()); rows_.erase(rows_.begin())) {
-      for (const std::string& cell : rows_.front().cells) heading_ += cell + " ";
+    auto top = rows_.begin();
+    for (; rows_.end() - top > 2 && is_title(*top); ++top) {
+      for (const std::string& cell : top->cells) heading_ += cell + " ";
     }
+    rows_.erase(rows_.begin(), top);
     while (rows_.size() > 2 && is_title(rows_.back())) rows_.pop_back();
     if (rows_.empty() || rows_.front().cells.size() < 2) refuse_form();
     has_semicolons_ = content.find(';') != std::string_view::npos;
@@ -91,6 +59,12 @@ class RoundTripTable {
       is_matrix_ ? read_matrix() : read_pairs();
     }
     if (names_.empty()) refuse_form();
+    if (names_another_quantity(heading_)) {
+      throw ScenarioError(
+          path_, {}, "table",
+          in_quotes(heading_) +
+              " is not a round trip; use a table of round trips, or write rtt in that heading");
+    }
   }
 
   Regions regions(const std::vector<Value>& wanted, const std::optional<Value>& unit) {
@@ -118,11 +92,13 @@ class RoundTripTable {
       for (const std::size_t to : used)
         row.emplace_back(std::llround(between(from, to) / (is_one_way ? 1 : 2)));
     }
-    if (assumes_unit_ || averages_ || is_one_way) {
-      regions.note = std::filesystem::path(path_).filename().string() + " was read as " +
+    if (assumes_unit_ || averages_ || is_one_way || skips_zeros_ || has_other_columns_) {
+      regions.note = (column_.empty() ? "" : "the column " + in_quotes(column_) + " of ") +
+                     std::filesystem::path(path_).filename().string() + " was read as " +
                      (averages_ ? "means of repeated " : "") +
                      (is_one_way ? "one-way delays" : "round trips");
     }
+    if (skips_zeros_) regions.note += " (without the zeros, which count as failed measurements)";
     if (assumes_unit_)
       regions.note += " in ms, because it names no unit; set network.regions_unit to confirm that";
     return regions;
@@ -155,6 +131,38 @@ class RoundTripTable {
     return entry->second;
   }
 
+  [[nodiscard]] std::optional<std::size_t> column_named(HeadingWords terms,
+                                                        std::size_t taken) const {
+    const std::vector<std::string>& head = rows_.front().cells;
+    for (const std::string_view word : terms) {
+      for (std::size_t column = first_; column < head.size(); ++column) {
+        if (column != taken && heading_has(head[column], {word})) return column;
+      }
+    }
+    return std::nullopt;
+  }
+  [[nodiscard]] std::optional<std::size_t> source_column() const {
+    return column_named({"from", "source", "src", "origin", "sender"}, SIZE_MAX);
+  }
+  [[nodiscard]] std::optional<std::size_t> destination_column(std::size_t source) const {
+    return column_named({"to", "destination", "dst", "dest", "target", "receiver"}, source);
+  }
+
+  // The first row. A name that differs from that of a row only in case or punctuation is replaced.
+  [[nodiscard]] std::vector<std::string> head_spelled_like_rows() const {
+    std::map<std::vector<std::string>, std::set<std::string>> spellings;
+    for (std::size_t i = 1; i < rows_.size(); ++i)
+      spellings[heading_words(rows_[i].cell(first_))].insert(rows_[i].cell(first_));
+    std::vector<std::string> head = rows_.front().cells;
+    const std::set<std::string> written(head.begin(), head.end());
+    for (std::string& cell : head) {
+      const auto& names = spellings[heading_words(cell)];
+      if (!cell.empty() && names.size() == 1 && !written.contains(*names.begin()))
+        cell = *names.begin();
+    }
+    return head;
+  }
+
   // A square of numbers whose diagonal has the smallest of each row, with or without a heading.
   bool read_matrix_without_row_names() {
     const std::size_t count = rows_.front().cells.size() - first_;
@@ -172,6 +180,7 @@ class RoundTripTable {
     }
     if (top == 1 && heading_has(rows_.front().cell(first_), {"from", "source", "src"}))
       return false;
+    if (top == 1 && source_column() && destination_column(*source_column())) return false;
     for (std::size_t from = 0; from < count; ++from) {
       names_.push_back(top == 1 ? rows_.front().cell(first_ + from) : fmt::format("r{}", from + 1));
       for (std::size_t to = 0; to < count; ++to)
@@ -182,7 +191,7 @@ class RoundTripTable {
 
   // Rows are named like columns. In a list of pairs, only a first row without a heading is so.
   [[nodiscard]] bool looks_like_matrix() const {
-    const std::vector<std::string>& head = rows_.front().cells;
+    const std::vector<std::string> head = head_spelled_like_rows();
     if (head.size() == first_ + 3 && looks_like_time(head.back()) &&
         looks_like_time(head[first_]) == looks_like_time(head[first_ + 1]))
       return false;
@@ -196,6 +205,7 @@ class RoundTripTable {
   }
 
   void read_matrix() {
+    rows_.front().cells = head_spelled_like_rows();
     const TableRow& head = rows_.front();
     // R and aligned text leave out the corner.
     const auto is_corner = [&](const TableRow& row) {
@@ -207,19 +217,21 @@ class RoundTripTable {
     if (rows_.size() > 1 && std::ranges::count(head.cells, rows_[1].cell(first_)) == 0)
       region_in({&rows_[1], first_});
     std::vector<std::size_t> columns;
+    std::set<std::size_t> seen;
     for (std::size_t column = first_ + 1 - shift; column < head.cells.size(); ++column) {
       columns.push_back(region_in({&head, column}));
-      if (std::ranges::count(columns, columns.back()) > 1)
+      if (!seen.insert(columns.back()).second)
         refuse({&head, column}, in_quotes(head.cells[column]) + " has two columns; keep one");
     }
-    std::set<std::size_t> seen;
+    seen.clear();
     for (std::size_t i = 1; i < rows_.size(); ++i) {
       const TableRow& row = rows_[i];
       const std::size_t from = region_in({&row, first_});
       if (!seen.insert(from).second)
         refuse({&row, first_}, in_quotes(names_[from]) + " has two rows; keep one");
       require_width(row, first_ + 1 + columns.size());
-      for (std::size_t k = 0; k < columns.size(); ++k)
+      // Cells beyond the end of a row serve only to name a hole, so their number is limited.
+      for (std::size_t k = 0; k < std::min(columns.size(), row.cells.size() + most_regions); ++k)
         cells_[{from, columns[k]}].push_back({&row, first_ + 1 + k});
     }
   }
@@ -231,25 +243,38 @@ class RoundTripTable {
     }
   }
 
+  [[nodiscard]] std::size_t value_column(std::size_t from, std::size_t to) const {
+    const TableRow& head = rows_.front();
+    std::multimap<int, std::size_t, std::greater<>> ranked;
+    for (std::size_t column = first_; column < head.cells.size(); ++column) {
+      if (column != from && column != to)
+        ranked.emplace(round_trip_rank(head.cells[column]), column);
+    }
+    if (ranked.empty() || from == to) refuse_form();
+    const auto [rank, best] = *ranked.begin();
+    if (ranked.size() == 1) return best;
+    if (rank == 0 && !source_column()) refuse_form();
+    // Beside "time_ms", a bare "ping" may be a counter.
+    const bool may_count =
+        heading_words(head.cells[best]) == std::vector<std::string>{"ping"} &&
+        std::ranges::any_of(head.cells, [](auto& cell) { return unit_in_heading(cell) != 0; });
+    if (ranked.count(rank) > 1 || may_count) {
+      refuse({&head, best},
+             "cannot tell which column has the round trips; name that column avg_rtt with its "
+             "unit, as in avg_rtt_ms, or remove the others");
+    }
+    return best;
+  }
+
   void read_pairs() {
     const TableRow& head = rows_.front();
     const bool has_heading = !looks_like_time(head.cell(first_ + 2));
-    const auto find = [&](HeadingWords terms, std::size_t otherwise, std::set<std::size_t> taken) {
-      for (const std::string_view word : terms) {
-        for (std::size_t column = first_; has_heading && column < head.cells.size(); ++column) {
-          if (!taken.contains(column) && heading_has(head.cells[column], {word})) return column;
-        }
-      }
-      return otherwise;
-    };
-    const std::size_t from = find({"from", "source", "src", "origin", "sender"}, first_, {});
-    const std::size_t to =
-        find({"to", "destination", "dst", "dest", "target", "receiver"}, first_ + 1, {from});
-    const std::size_t value = find(
-        {"avg", "mean", "average", "median", "p50", "rtt", "latency", "round", "ping", "delay"},
-        head.cells.size() == first_ + 3 ? first_ + 2 : from, {from, to});
-    if (value == from || value == to || from == to) refuse_form();
-    if (has_heading) heading_ += head.cells[value];
+    const std::size_t from = has_heading ? source_column().value_or(first_) : first_;
+    const std::size_t to = has_heading ? destination_column(from).value_or(first_ + 1) : first_ + 1;
+    const std::size_t value = value_column(from, to);
+    if (has_heading) column_ = head.cells[value];
+    heading_ += column_;
+    has_other_columns_ = head.cells.size() > first_ + 3;
     for (std::size_t i = has_heading ? 1 : 0; i < rows_.size(); ++i) {
       const TableRow& row = rows_[i];
       require_width(row, head.cells.size());
@@ -316,14 +341,17 @@ class RoundTripTable {
     const auto found = cells_.find({from, to});
     if (found == cells_.end()) return std::nullopt;
     double sum = 0;
-    int count = 0;
+    int count = 0, zeros = 0;
     for (const Cell& cell : found->second) {
       if (means_no_value(cell.text())) continue;
-      sum += nanoseconds_in(cell);
-      ++count;
+      const double time = nanoseconds_in(cell);
+      sum += time;
+      ++(time > 0 ? count : zeros);
     }
+    if (count == 0) return zeros == 0 ? std::nullopt : std::optional(0.0);
+    skips_zeros_ = skips_zeros_ || zeros > 0;
     averages_ = averages_ || count > 1;
-    return count == 0 ? std::nullopt : std::optional(sum / count);
+    return sum / count;
   }
 
   double between(std::size_t from, std::size_t to) {
@@ -354,13 +382,14 @@ class RoundTripTable {
   std::string path_;
   std::vector<TableRow> rows_;
   std::string heading_;    // the titles and the heading of the values, which may name a unit
+  std::string column_;     // the heading of the values in a list of pairs
   std::size_t first_ = 0;  // the first column that is not empty
   std::vector<std::string> names_;
   std::map<std::string, std::size_t> numbers_;                              // the places in names_
   std::map<std::pair<std::size_t, std::size_t>, std::vector<Cell>> cells_;  // by from and to
   double unit_ = 0;                                                         // in ns; 0: unknown
   std::optional<bool> decimal_commas_;
-  bool has_semicolons_ = false;
+  bool has_semicolons_ = false, has_other_columns_ = false, skips_zeros_ = false;
   bool is_matrix_ = false, is_triangular_ = false, assumes_unit_ = false, averages_ = false;
 };
 

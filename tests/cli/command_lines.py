@@ -23,7 +23,7 @@ LOCKSTEP = [
         "--junit": One("x"), "--jobs": JOBS}),
     ("validate", "STORY STORY", {}),
     ("list", "scenarios", {}),
-    ("show", "STORY", SCENARIO),
+    ("show", "STORY", {**SCENARIO, "--regions": SWITCH}),
     ("sweep", "STORY", {
         **SCENARIO, "--jobs": JOBS, "--shard": One("1/3", "4/3", "0/3", "half", ""),
         "--shards": One("5", "0", "1000001"), "--out": One("x"), "--engine": One("local", "steam"),

@@ -21,6 +21,20 @@ TABLES = {
     "pings": "time,dst,src,min,avg\n1,b,a,9,10\n2,b,a,9,11\n3,b,a,,\n1,c,a,9,20\n1,c,b,9,1030\n",
     "summaries of ping": "from;to;rtt\na;b;9.1/10.5/12.0/0.3 ms\na;c;19/20/21/1 ms\nb;c;1000/1030/1100/9 ms\n",
 }
+# Each has the round trip A-B 80 ms. The value is a part of the note.
+COLUMNS = {
+    "src,dst,latency_ms,avg_jitter_ms\nA,B,80,2": "'latency_ms'",
+    "src,dst,avg_queue_ms,rtt_stddev_ms,delay_ms\nA,B,1,2,80": "'delay_ms'",
+    "src,dst,latency (ms),mean throughput (MB/s)\nA,B,80,0.5": "'latency (ms)'",
+    "src,dst,rtt_p99_ms,rtt_min_ms,rtt_ms\nA,B,300,70,80": "'rtt_ms'",
+    "src,dst,avg_cpu,rtt_p50_ms,rtt_avg_ms\nA,B,3,70,80": "'rtt_avg_ms'",
+    "src,dst,loss,rtt min/avg/max/mdev\nA,B,1,70/80/90/2 ms": "'rtt min",
+    "round,src,dst,ping_ms\n1,A,B,80\n2,A,B,80": "'ping_ms'",
+    "src,dst,rtt_ms\nA,B,80\nA,B,0": "without the zeros",
+    "rtt_ms,to,from\n80,B,A\n120,C,A\n60,C,B": "",
+    "ms,To,From\n80,B,A": "",
+    "RTT (MS),a,b,CE\nA,0,80,120\nB,80,0,60\nCe,120,60,0": "",
+}
 MISTAKES = {
     ",a,b,c\na,0,1,2\nb,1,0,\nc,2,3,0": "cell D3: no round trip from 'b' to 'c'",
     ",a,b,c\na,0,1,2\nb,1,0,0\nc,2,3,0": "cell D3: no round trip from 'b' to 'c'",
@@ -30,6 +44,12 @@ MISTAKES = {
     ",a,b\na,0,-1\nb,1,0": "cell C2: '-1' is not a time",
     ",a,b\na,0,1,5\nb,1,5,0": "cell D2: has no heading",
     ',a,b\na,0,"1,030"\nb,"1,030",0': "can mark decimals or thousands",
+    "src,dst,rtt_v4,rtt_v6\na,b,1,2": "cell C1: cannot tell which column",
+    "ping,src,dst,time_ms\n1,a,b,80": "cannot tell which column",
+    "src,dst,avg_jitter_ms,loss\na,b,1,2": "cannot tell which column",
+    "src,dst,jitter_ms\na,b,1": "'jitter_ms' is not a round trip",
+    "throughput (MB/s),a,b\na,0,1\nb,1,0": "is not a round trip",
+    "1\n" * 500_000: "expected a file of regions",
     "<html>": "expected a file of regions",
 }
 # Every node has its own store, so only a workload without reads is linearizable.
@@ -73,6 +93,15 @@ class Setups(Project):
                 self.assertEqual(found, [10.5, 1030])
                 self.assertEqual("in ms, because it names no unit" in str(self.summary["reasons"]), name not in (
                     "units in cells", "upper triangle", "pairs", "summaries of ping"))
+
+    def test_the_round_trips_are_found_among_other_columns(self):
+        self.scenario(protocol="raft", network={"regions": "t.csv", "placement": ["A", "B"]})
+        for table, note in COLUMNS.items():
+            with self.subTest(table):
+                self.write("t.csv", table)
+                read = json.loads(self.lockstep("show", "s.json", "--regions"))
+                self.assertEqual(read["round_trip_ms"], [[0, 80], [80, 0]])
+                self.assertIn(note, read["note"])
 
     def test_a_mistake_in_a_table_is_named(self):
         self.scenario(protocol="raft", network={"regions": "t.csv"})
