@@ -2,6 +2,8 @@
 
 import json
 import math
+import os
+from unittest import mock
 
 from matplotlib.text import Text
 
@@ -9,7 +11,7 @@ from plots import kinds, output
 from plots.kinds import box
 from plots.spec import read
 
-from plotting import DATA, ROOT, RUN, SWEEP, draw, rows_of, runs
+from plotting import DATA, ROOT, RUN, SWEEP, call, draw, rows_of, runs
 from twins import naive_quantile
 
 VALUE = "stable_leader_ms"
@@ -213,5 +215,18 @@ def check_names(checks, scratch, program):
     checks.equal(sorted(formulas), ["$f_0$", "$n^2$"], "formulas in a spec")
 
 
+def check_region_tables(checks, scratch, program):
+    table = scratch / "pings.csv"
+    with mock.patch.dict(os.environ, LOCKSTEP_PROGRAM=program.path):
+        for text in ("src,dst,latency_ms,avg_jitter_ms\nA,B,80,2\n", "A B\nA 0 80\nB 80 0\n"):
+            table.write_text(text)
+            answer = call(table, "--out", scratch / "out", "--format", "svg")
+            drawn = rows_of(scratch / "out/pings-heat.csv") if answer.code == 0 else []
+            checks.equal([float(row["value"]) for row in drawn], [0, 80, 80, 0], "a table of round trips", answer)
+        table.write_text("src,dst,rtt\nA,B,far\n")
+        answer = call(table)
+        checks.that(answer.code == 65 and "cell C2" in answer.err, "a mistake in the table is named", answer)
+
+
 CHECKS = (check_ecdf, check_bands, check_box, check_lines, check_heat, check_matrices,
-          check_run, check_truths, check_labels, check_names)
+          check_region_tables, check_run, check_truths, check_labels, check_names)

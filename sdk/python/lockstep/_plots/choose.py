@@ -3,7 +3,7 @@
 import pathlib
 from typing import Any
 
-from . import labels, results, run_folder, spec
+from . import labels, matrices, results, run_folder, spec
 from ..errors import BadSpec
 from .._internal.installation import COMMAND
 from .kinds.roles import COLOURS, MOST_LANES
@@ -58,6 +58,12 @@ def for_run(folder, kind):
     few = kind == "heat" and "regions" in run.scenario.get("network", {})
     return f"{name}-{kind}", {"kind": kind, "title": labels.literal(run.scenario.get("title", "")),
                               "size": "column" if few else "page"}
+
+
+def for_region_table(path: results.Place, problem: str) -> tuple[str, dict[str, Any]]:
+    wide = len(matrices.of_region_table(path, problem)[0]) > 5
+    stem = pathlib.Path(path).stem
+    return f"{stem}-heat", {"kind": "heat", "title": labels.literal(stem), "size": "page" if wide else "column"}
 
 
 def for_matrix(path):

@@ -1,17 +1,21 @@
-"""What is a table of rows by columns without being a CSV: regions by regions, as configured or as measured in
+"""Inputs that are a table of rows by columns already: regions by regions, as configured or as measured in
 a run; faults by phases, as a campaign of `lockstep fuzz --json` met them.
 
 Each returns (rows, columns, {(row, column): value}, caption, label of the values).
 """
 
+import json
 import pathlib
 import re
+import tempfile
+from typing import Any
 
 import numpy as np
 
 from . import results, run_folder, units
-from ..errors import BadSpec
+from ..errors import BadSpec, UserError
 from .._internal.installation import COMMAND, ROOT
+from .._internal.simulator import call
 from .spec import parse_json
 
 NODE = re.compile(r"[nc]\d+")
@@ -43,6 +47,29 @@ def of_regions(path, content):
     if None in found.values():
         raise BadSpec(f"{path}: a round trip is not a duration; write it as in \"112 ms\"")
     return names, names, found, "Round trips as configured", "round trip (ms)"
+
+
+def may_be_region_table(path: results.Place) -> bool:
+    """False for folders and for the tables of sweeps, even if they are damaged."""
+    file = pathlib.Path(path)
+    if not file.is_file() or file.name.startswith(("runs.", "points.")):
+        return False
+    with file.open("rb") as content:
+        return b"digest" not in content.readline(65536)
+
+
+def of_region_table(path: results.Place, problem: str) -> tuple[Any, ...]:
+    """The simulator reads the table, so that the plot shows what a run would use. An error begins with `problem`."""
+    with tempfile.NamedTemporaryFile("w", suffix=".json") as scenario:
+        print(json.dumps({"format": 1, "title": "Regions", "protocol": "raft",
+                          "network": {"regions": str(pathlib.Path(path).absolute())}}), file=scenario, flush=True)
+        try:
+            read = json.loads(call("show", scenario.name, {}, "--regions"))
+        except UserError as error:
+            raise BadSpec(f"{problem}. Reading it as a regions file failed too: {error}") from None
+    names = read["regions"]
+    found = {(a, b): time for a, row in zip(names, read["round_trip_ms"]) for b, time in zip(names, row)}
+    return names, names, found, "; ".join(filter(None, ["Round trips as configured", read["note"]])), "round trip (ms)"
 
 
 def of_campaign(path, content):

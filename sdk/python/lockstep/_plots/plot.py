@@ -6,7 +6,7 @@ import sys
 import time
 from typing import Any
 
-from . import choose, first_look, kinds, output, results, spec, tables
+from . import choose, first_look, kinds, matrices, output, results, spec, tables
 from ..errors import USAGE, BadSpec, NoInput, UserError
 from .._internal.installation import COMMAND
 from .kinds import common
@@ -128,7 +128,14 @@ def chosen(inputs, asked):
         if choose.what_is(path) == "spec":
             raise UserError(f"{path}: a plot spec comes first, then its results")
     if what == "table" or what == "run" and choose.wants_distribution(first, asked):
-        name, made = first_look.of(inputs, asked)
+        try:
+            name, made = first_look.of(inputs, asked)
+        except BadSpec as error:
+            is_plain_heat = asked.get("kind", "heat") == "heat" and not {*WITHOUT_SPEC, "where"} & set(asked) - {"kind"}
+            if rest or not is_plain_heat or not matrices.may_be_region_table(first):
+                raise
+            name, made = choose.for_region_table(first, str(error))
+            made |= asked
         return name, spec.read(str(first), made), inputs
     for key in ("x", "by", "panels", "where"):
         if key in asked:

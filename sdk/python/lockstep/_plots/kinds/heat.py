@@ -17,8 +17,11 @@ def data(spec, sources):
         return drawn(*matrix)
     missing = [key for key in ("rows", "columns") if spec[key] is None]
     if missing:
-        raise BadSpec(f"{spec.file or 'heat'}: {missing[0]}: is missing; name the column of a table, "
-                      "or give a file of regions, a run or a campaign")
+        problem = (f"{spec.file or 'heat'}: {missing[0]}: is missing; name the column of a table, "
+                   "or give a file of regions, a run or a campaign")
+        if len(missing) == 2 and len(sources) == 1 and matrices.may_be_region_table(sources[0]):
+            return drawn(*matrices.of_region_table(sources[0], problem))
+        raise BadSpec(problem)
     if spec["value"] is None and spec["statistic"] != "count":
         raise BadSpec(f"{spec.file}: value: is missing; add it, or \"statistic\": \"count\"")
     table = common.load(spec, sources)
