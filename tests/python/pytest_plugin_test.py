@@ -100,6 +100,14 @@ class Plugin(Project):
         self.assertRegex(self.pytest("--lockstep-seeds", "1..3", code=1),
                          r"FAILED s.json::scenario.*\n(.*\n)*1 failed, 1 passed")
 
+    def test_a_search_is_made_or_reported(self):
+        self.protocol(PROTOCOL % True)
+        self.scenario(nodes=2, explore={"duplicates": 3})
+        self.assertIn("name the file in lockstep_searches", self.pytest("s.json"))
+        output = self.pytest("-o", "lockstep_scenarios=s.json", "-o", "lockstep_searches=s.json", code=1)
+        self.assertRegex(output, r"(?s)few peers.*schedule: .*FAILED s.json::search.*1 failed, 1 passed")
+        self.assertNotIn("was not made", output)
+
     def run_workflow(self, code=0):
         return self.command(ROOT / "tests/python/workflow_steps.py", "ring", "--minutes", "10", code=code,
                             PYTEST_ADDOPTS="--lockstep-seeds 1..20")

@@ -1,7 +1,8 @@
-"""Runs scenario files and campaigns as pytest tests. Only pytest imports this module.
+"""Runs scenario files, campaigns and exhaustive searches as pytest tests. Only pytest imports this module.
 
-The plugin collects the files that the settings `lockstep_scenarios` and `lockstep_protocols` name, and scenario files
-that are named on the command line. The fixtures `lockstep_run` and `lockstep_fuzz` do the same in a test function.
+The plugin collects the files that the settings `lockstep_scenarios`, `lockstep_protocols` and `lockstep_searches` name,
+and scenario files that are named on the command line. The fixtures `lockstep_run` and `lockstep_fuzz` run a scenario or
+a campaign in a test function.
 """
 
 # A project's copy of this package must pass mypy with and without pytest.
@@ -20,7 +21,7 @@ from ._internal.folders import Place
 from ._internal.simulator import call
 from .errors import UserError
 from .results import Run
-from .searches import Campaign, fuzz, shrink
+from .searches import Campaign, explore, fuzz, shrink
 
 DEFAULT_SEEDS = "1..100"
 SHRINK_SECONDS = 20
@@ -32,8 +33,9 @@ OPTIONS = {
     "corpus": "folder in which campaigns keep their findings and the runs that reached new states",
     "jobs": "number of worker processes of each campaign",
 }
-STRICT_HELP = "fail a scenario or campaign if a declared check was never judged"
-TESTS = {"lockstep_scenarios": "scenario", "lockstep_protocols": "campaign"}  # the test that each setting asks for
+STRICT_HELP = "fail a scenario, campaign or search if a declared check was never judged"
+# The test that each setting asks for.
+TESTS = {"lockstep_scenarios": "scenario", "lockstep_protocols": "campaign", "lockstep_searches": "search"}
 CONFIGURED = pytest.StashKey[dict[pathlib.Path, list[str]]]()  # the tests of each file that the settings name
 MAX_LISTED_FILES = 10
 OUTPUT = "results/pytest"
@@ -42,6 +44,7 @@ OUTPUT = "results/pytest"
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addini("lockstep_scenarios", "patterns of the scenario files to run as tests", type="args")
     parser.addini("lockstep_protocols", "patterns of the protocol or scenario files to fuzz as tests", type="args")
+    parser.addini("lockstep_searches", "patterns of the scenario files to explore as tests", type="args")
     group = parser.getgroup("lockstep")
     for name, meaning in OPTIONS.items():
         parser.addini(f"lockstep_{name}", meaning)
@@ -110,6 +113,29 @@ class _Simulator:
                 parts.append(self._shrunk(finding, None, summary["protocol"]))
         self._fail(*parts)
 
+    def explore(self, scenario: Place) -> None:
+        search = explore(scenario, strict=self.strict, out=self.out)
+        summary = search.summary
+        self._warn(summary["check_warnings"] + summary["caveats"])
+        if search.passed:
+            return
+        parts = [f"verdict: {search.verdict}", summary["stopped"], summary["undecided"]]
+        for finding in search.findings:
+            parts += [f"{finding.rule}: {finding.text}\nschedule: {finding.path}",
+                      _steps_and_report(self._simulate(finding, {}, fabric="loop"))]
+        self._fail(*parts, *(f"never reached: {goal}" for goal in summary["unreached"] if not search.findings))
+
+    def run_file(self, path: pathlib.Path) -> None:
+        """Also warns if the file asks for more than the one run."""
+        keys = self.run(path).manifest["effective_scenario"]
+        tests = self.config.stash[CONFIGURED].get(path, [])
+        if "explore" in keys and "schedule" not in keys and "search" not in tests:
+            self._warn(["warning: the search under 'explore' was not made; name the file in lockstep_searches"])
+        if "fuzz" in keys and "campaign" not in tests:
+            self._warn(["warning: the campaign under 'fuzz' was not run; name the file in lockstep_protocols"])
+        if "sweep" in keys:
+            self._warn(["warning: the sweep was not run; call lockstep.sweep() in a test function"])
+
     def _campaign_defaults(self) -> dict[str, Any]:
         given = {name: value for name in OPTIONS if (value := self.config.getoption(f"lockstep_{name}"))}
         settings = {name: value for name in OPTIONS if (value := self.config.getini(f"lockstep_{name}"))}
@@ -164,8 +190,10 @@ class SimulatorTest(pytest.Item):
         simulator = _Simulator(self)
         if self.name == "campaign":
             simulator.fuzz(self.path)
+        elif self.name == "search":
+            simulator.explore(self.path)
         else:
-            simulator.run(self.path)
+            simulator.run_file(self.path)
 
     def repr_failure(self, excinfo: Any, style: Any = None) -> Any:
         return str(excinfo.value) if isinstance(excinfo.value, UserError) else super().repr_failure(excinfo, style)
