@@ -6,12 +6,13 @@ Usage: lockstep program [NAME|FILE] [FLAG…]
 NAME is one of the examples below, and FILE is a scenario of your own. The command unpacks the scenario's
 config.packages into ~/.cache/lockstep/packages, or into $LOCKSTEP_PACKAGES. It needs no root and starts no service.
 
-  --fetch           only unpack the packages, for use with `lockstep run` and `lockstep fuzz`
+  --fetch           only unpack the packages, for example before you go offline
   --seeds A..B      seeds of the campaign (default: 1..200)
   --set PATH=VALUE  fix a value in every scenario, as in --set nodes=3; may be repeated
   --jobs N          number of worker processes (default: 1)
 
 Exit code: 0 if a failure was found and reported, 2 if none was found, 64 for invalid arguments, 70 if a step fails.
+That code is not a verdict. To test a server, use `lockstep fuzz FILE`, which also fetches the packages.
 """
 
 import argparse
@@ -81,6 +82,9 @@ def perform(flags: argparse.Namespace) -> None:
     file, settings = scenario_file(flags.name), [f"--set={setting}" for setting in flags.set]
     fetch(file, settings)
     if not flags.fetch:
+        if file == flags.name:
+            print("warning: the exit code is not a verdict: 0 means that a failure was found, and 2 that none was; "
+                  f"in a test, use {COMMAND} fuzz {file}", file=sys.stderr)
         print()
         find_failure(file, settings, flags)
 

@@ -38,7 +38,7 @@ is_partial() { [[ $1 =~ ^lockstep-(run|fuzz|engine) ]]; }
 
 program() { exec "$programs/${targets%% *}" "$@"; }
 
-simulator() { program "$name" "$@"; }
+simulator() { _LOCKSTEP_UNPACK=$root/tools/unpack.py program "$name" "$@"; }
 
 # Debian's packages belong to Debian's Python, which comes first in the PATH of build_env. Protocols keep the caller's.
 with_debian_python() {

@@ -1,7 +1,8 @@
 """Unpacks a server's package into a folder of its own, without root and without starting a service.
 
 A package is Debian's, or conda-forge's if its name starts with "conda-forge/". Its folder appears only when it is
-complete. The simulator looks in the same place (docs/reference/programs.md).
+complete. The simulator looks in the same place (docs/reference/programs.md), and runs `unpack.py PACKAGE` if the folder
+is missing.
 """
 
 import fcntl
@@ -9,6 +10,7 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 import tempfile
 from pathlib import Path
 
@@ -115,3 +117,12 @@ def unpack(package: str) -> Path:
                 raise Failed(f"cannot fetch {package}: {error}\n  Check config.packages and your network connection, "
                              f"or copy the server's programs into {folder}/bin.") from None
     return folder
+
+
+if __name__ == "__main__":
+    try:
+        unpack(sys.argv[1])
+    except (Failed, OSError) as failure:
+        sys.exit(f"lockstep: {failure}")
+    except KeyboardInterrupt:
+        sys.exit(130)

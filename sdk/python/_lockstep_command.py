@@ -104,6 +104,7 @@ def perform(row: Row, arguments: list[str], rows: list[Row]) -> NoReturn:
             become(sys.executable, "-B", f"{SHARED}/tools/{script}", *arguments)
         case ["tool", script]:
             become("bash", f"{SHARED}/tools/{script}", *arguments)
+    os.environ["_LOCKSTEP_UNPACK"] = f"{SHARED}/tools/unpack.py"
     become(SIMULATOR, row.name, *arguments)
 
 

@@ -85,6 +85,16 @@ def check_fetching(checks, program, folder):
     checks.equal(command(file, "--fetch", PATH="/nowhere")[0], 0, "a package is fetched only once")
     answer = program.run("run", file, "--no-write", env=environment)
     checks.that("verdict: " in answer.out and answer.code in (0, 2), "a run finds the unpacked server", answer)
+    checks.that("not a verdict" in command(file, "--seeds", "1..1")[1], "a campaign of a file warns of its exit code")
+
+    entry = 'root=$1 programs=$2 targets=$3 name=$4; shift 4; source "$root/tools/subcommands.sh"; simulator "$@"'
+    for words in (["run"], ["fuzz", "--seeds", "1..1"]):
+        shutil.rmtree(store)
+        done = subprocess.run(["bash", "-c", entry, "lockstep", ROOT, *os.path.split(program.path), *words, file,
+                               "--no-write", "--json"], cwd=folder, env=os.environ | environment, text=True,
+                              capture_output=True, timeout=600)
+        checks.that((store / "toy").is_dir() and "fetching toy" in done.stderr and "fetching" not in done.stdout
+                    and "not unpacked" not in done.stderr, f"{words[0]} fetches a missing package", done)
 
 
 def main():

@@ -4,14 +4,18 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <map>
 #include <set>
 #include <sstream>
+#include <thread>
 
 #include "core/text/to_text.hpp"
+#include "sim/base/process/child.hpp"
+#include "sim/base/process/heartbeat.hpp"
 #include "sim/hosted/programs/client.hpp"
 #include "sim/hosted/programs/placeholders.hpp"
 #include "sim/scenario/program_files.hpp"
@@ -35,6 +39,22 @@ fs::path package_store() {
   if (!variable("LOCKSTEP_PACKAGES").empty()) return fs::absolute(variable("LOCKSTEP_PACKAGES"));
   const std::string cache = variable("XDG_CACHE_HOME");
   return fs::path(cache.empty() ? variable("HOME") + "/.cache" : cache) / "lockstep/packages";
+}
+
+// The command `lockstep` and the Python package name the script. The script reports on stderr.
+bool fetch_package(const std::string& package) {
+  const std::string script = variable("_LOCKSTEP_UNPACK"), python = variable("LOCKSTEP_PYTHON");
+  if (script.empty()) return false;
+  Child tool(
+      std::vector<std::string>{"env", "PYTHONPATH=" + fs::path(script).parent_path().string(),
+                               python.empty() ? "python3" : python, "-B", script, package},
+      Streams{.out = STDERR_FILENO});
+  // A campaign must not take a long download for a run that hangs.
+  while (Heartbeat::current != nullptr && !tool.ended()) {
+    Heartbeat::current->beat();
+    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+  }
+  return tool.wait() == End{};
 }
 
 bool is_plain_file(const fs::path& path) {
@@ -264,7 +284,7 @@ class Launcher {
     std::string list;
     for (const std::string& package : packages_) {
       const fs::path root = package_store() / package;
-      if (!fs::is_directory(root)) {
+      if (!fs::is_directory(root) && !fetch_package(package)) {
         throw ScenarioError(
             scenario_.file, {}, "config.packages",
             fmt::format("{} is not unpacked in {}; run 'lockstep program {} --fetch'", package,

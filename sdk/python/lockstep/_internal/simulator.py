@@ -67,6 +67,8 @@ def call(word: str, scenario: Place, changes: Mapping[str, Any], *switches: str,
         path = re.sub(r"__(\d+)(?=__|$)", r"[\1]", name).replace("__", ".")
         words += ["--set", f"{path}={json.dumps(value, default=plain, ensure_ascii=False)}"]
     environment = os.environ | {"LOCKSTEP_PYTHON": os.environ.get("LOCKSTEP_PYTHON") or sys.executable or ""}
+    if (unpack := ROOT / "tools/unpack.py").exists():
+        environment["_LOCKSTEP_UNPACK"] = str(unpack)
     # A build may take minutes, so ./lockstep reports its progress on our own stderr.
     progress = [os.dup(2)] if program == str(ROOT / "lockstep") else []
     environment |= {"_LOCKSTEP_PROGRESS": str(descriptor) for descriptor in progress}
