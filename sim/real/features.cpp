@@ -4,7 +4,9 @@
 #include <string>
 #include <variant>
 
+#include "sim/hosted/definition.hpp"
 #include "sim/scenario/exploration.hpp"
+#include "sim/scenario/formats.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/world/registry.hpp"
 
@@ -23,8 +25,30 @@ bool replaces_a_disk(const Feature::Context& c) {
   return (verb == "restore" || verb == "recover") && sim::is_built_in(c.scenario.protocol);
 }
 
+bool needs_connections_or_folders(const Feature::Context& c) {
+  const auto& definition = c.scenario.format->definition;
+  return definition && (definition->description().connections || definition->description().folders);
+}
+
 std::vector<Feature> cluster_features() {
+  constexpr Support no_programs =
+      refused("unmodified programs run only in the simulator", "use a simulated run");
+  constexpr Support only_messages =
+      refused("only the simulator provides connections and folders", "use a simulated run");
   return {
+      {.setting = "protocol",
+       .label = "The protocols `maelstrom` and `programs`",
+       .applies =
+           [](auto& c) {
+             return c.scenario.protocol == "maelstrom" || c.scenario.protocol == "programs";
+           },
+       .generic = no_programs,
+       .lockstepd = no_programs},
+      {.setting = "protocol",
+       .label = "A protocol that declares connections or folders",
+       .applies = needs_connections_or_folders,
+       .generic = only_messages,
+       .lockstepd = only_messages},
       {.setting = "nodes",
        .label = "More than 32 `nodes` per machine, or 256 in all",
        .applies = [](auto& c) { return c.scenario.nodes > 32 * c.hosts || c.scenario.nodes > 256; },

@@ -1,0 +1,35 @@
+"""A command that cannot work for a protocol says so before it runs anything: refusals_test.py PROGRAM"""
+
+import unittest
+
+from project import ROOT, Project
+
+
+class Refusals(Project):
+    def test_real_nodes_have_no_connections(self):
+        self.assertIn("protocol: real processes cannot do this: only the simulator provides connections",
+                      self.lockstep("run", ROOT / "docs/examples/small_raft.json", "--on", "processes", code=65))
+
+    def test_processes_are_neither_explored_nor_run_on_real_nodes(self):
+        for protocol, config in (("maelstrom", {"bin": "/bin/cat", "workload": "echo"}),
+                                 ("programs", {"command": "cat"})):
+            self.scenario(protocol=protocol, config=config)
+            self.assertIn("programs cannot be explored", self.lockstep("explore", "s.json", code=65))
+            self.assertIn("only in the simulator", self.lockstep("run", "s.json", "--on", "processes", code=65))
+
+    def test_a_sweep_has_no_two_columns_of_one_name(self):
+        self.scenario(sweep={"nodes": [1]})
+        for name in ("run", "seed", "digest", "nodes"):
+            self.protocol(f"""
+    class Node(Machine): ...
+
+    @metric
+    def {name}(cluster):
+        return 1""")
+            self.assertIn(f"the metric '{name}' of p.py", self.lockstep("sweep", "s.json", code=65))
+        self.scenario(sweep={"duration": ["1 s"]})
+        self.lockstep("sweep", "s.json")
+
+
+if __name__ == "__main__":
+    unittest.main()
