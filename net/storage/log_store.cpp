@@ -257,6 +257,8 @@ class LogStore::Impl {
   // Half is used. The small first segment would be full before a spare is made: there, once a node
   // does anything.
   bool wants_spare_under_lock() const {
+    // Until the header is durable, a crash would leave two empty segments, which counts as damage.
+    if (shared_.used == 0) return false;
     const std::uint64_t left = shared_.size - shared_.used;
     const bool is_small = shared_.size < options_.segment_bytes;
     return shared_.used >= left || left <= 2 * options_.reserve_bytes ||

@@ -88,6 +88,20 @@ TEST_CASE("records larger than a segment, and batches larger than several") {
   CHECK(reopened(files, warnings) == all);
 }
 
+TEST_CASE("no segment is made ahead while the current one lacks its header") {
+  StorageOptions options = small_log();
+  options.reserve_bytes = options.segment_bytes / 2;  // so even an empty segment is nearly full
+  FaultyFiles files;
+  Warnings warnings;
+  LogStore store(files, options, warnings);
+  write_all(store, {std::string(3000, 'a')});
+  REQUIRE(store.wants_segment());
+  store.prepare();
+  files.fail_at = files.calls + 1;  // the header of the next segment
+  CHECK_THROWS_AS(write_all(store, {std::string(3000, 'b')}), StorageFailed);
+  CHECK_FALSE(store.wants_segment());
+}
+
 TEST_CASE("a folder is locked, and belongs to one node of one cluster") {
   Folder folder;
   Files& files = real_files();
