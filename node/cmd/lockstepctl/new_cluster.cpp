@@ -82,7 +82,34 @@ void NewCluster::add_audit(const std::vector<audit::Record>& part) {
   audit_->append(events);
 }
 
+// The lost members may have reached later Lamport times and epochs than this folder has.
+void NewCluster::advance_services() {
+  if (messages_.recovered_count() > 0) {
+    std::uint64_t bound = 0;
+    node::for_each_record<lamport::Record>(messages_, [&](auto, const lamport::Record& record) {
+      if (const auto* clock = std::get_if<lamport::ClockBound>(&record))
+        bound = std::max(bound, clock->bound.value());
+      if (const auto* summary = std::get_if<lamport::Summary>(&record))
+        bound = std::max(bound, summary->bound.value());
+    });
+    const lamport::LamportTime later(bound + elapsed_seconds_ * entries_a_second);
+    disk_.begin_format_2();
+    append_record(messages_, lamport::Record(lamport::ClockBound{later}));
+  }
+  if (election_.recovered_count() > 0) {
+    std::uint64_t epoch = 0;
+    node::for_each_record<advanced_bully::Record>(election_, [&](auto, const auto& record) {
+      if (const auto* ruled = std::get_if<advanced_bully::Ruled>(&record))
+        epoch = std::max(epoch, ruled->epoch.value());
+    });
+    const Epoch later(epoch + elapsed_seconds_ * epochs_a_second);
+    disk_.begin_format_2();
+    append_record(election_, advanced_bully::Record(advanced_bully::Ruled{later, member_}));
+  }
+}
+
 void NewCluster::finish() {
+  advance_services();
   if (audit_) {
     const audit::Trail& trail = audit_->trail();
     const Epoch epoch(trail.state().epoch.value() + elapsed_seconds_ * epochs_a_second);

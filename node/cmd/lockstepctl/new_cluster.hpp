@@ -40,6 +40,7 @@ class NewCluster {
   void write(const raft::Record& record);
   void flush();
   [[nodiscard]] net::MachineLog& open(node::ServiceId service);
+  void advance_services();
   void drop_groups();
 
   std::string folder_;
