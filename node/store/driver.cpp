@@ -12,6 +12,7 @@
 #include "net/true_random.hpp"
 #include "node/store/disk_room.hpp"
 #include "node/store/driver_memory.hpp"
+#include "node/store/memory_limits.hpp"
 #include "node/store/raft_records.hpp"
 #include "node/store/store_journal.hpp"
 #include "node/system/free_memory.hpp"
@@ -136,7 +137,7 @@ StoreDriver::StoreDriver(net::asio::io_context& io, const Config& config, net::S
       idle_guard_(config.keep_awake),
       pings_(net::true_random() / 4,
              [this](NodeId to, Ping ping) { send(to, ping, net::Channel::express); }) {
-  const kv::Config settings = replica_config(config.kv, identity_);
+  const kv::Config settings = replica_config(fitted_to_memory(config), identity_);
   const std::uint64_t seed = net::true_random();
   load({raft::Member{config.id, identity_.start().folder}, settings, seed});
   journal_ = open_store_journal(config, machine(), settings, seed, log);

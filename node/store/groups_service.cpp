@@ -11,6 +11,7 @@
 #include "net/true_random.hpp"
 #include "node/services/records.hpp"
 #include "node/services/store_options.hpp"
+#include "node/store/memory_limits.hpp"
 #include "node/store/raft_records.hpp"
 
 namespace lockstep::node {
@@ -28,12 +29,13 @@ groups::Config machine_config(const Config& config, const Founding& founding, st
     constexpr std::uint64_t least = std::uint64_t{1024} * 1024;
     return std::min(bytes, std::max(least, bytes / (founding.map.groups.size() - 1)));
   };
+  const kv::Config fitted = fitted_to_memory(config, founding.map.groups.size());
   groups::Config own;
   own.level = level;
-  own.raft = config.kv.raft;
+  own.raft = fitted.raft;
   own.raft.snapshot_bytes = share_of(own.raft.snapshot_bytes);
   own.map_members = founding.map.groups.find(groups::map_group)->members;
-  own.watch_bytes = config.kv.watch_bytes;
+  own.watch_bytes = fitted.watch_bytes;
   own.holds_groups = !config.groups.is_coordinator;
   own.piece_bytes = config.groups.piece_bytes;
   own.move_bytes_per_s = config.groups.move_bytes_per_s;

@@ -9,17 +9,10 @@
 #include "node/services/files/service.hpp"
 #include "node/services/messages/service.hpp"
 #include "node/store/groups_service.hpp"
-#include "node/system/free_memory.hpp"
+#include "node/store/memory_limits.hpp"
 
 namespace lockstep::node {
 namespace {
-
-// A start holds a snapshot twice, and the log after it can be twice as large as the snapshot.
-// The reserve is for the program, its threads' stacks and its buffers.
-std::uint64_t budget_for_memory(std::uint64_t memory) {
-  constexpr std::uint64_t reserve = std::uint64_t{128} << 20;
-  return (memory - std::min(memory / 2, reserve)) / 5;
-}
 
 std::uint64_t configured_budget(const Config& config, std::uint64_t safe) {
   const std::uint64_t store = config.store_bytes;
@@ -49,9 +42,11 @@ MemoryBudget::MemoryBudget(const Config& config, StoreDriver& driver,
       messages_(services.find<MessagesService>()),
       is_closed_(std::move(is_closed)),
       log_(log),
-      safe_budget_(budget_for_memory(whole_memory())),
+      safe_budget_(safe_memory_budget()),
       budget_(configured_budget(config, safe_budget_)),
       store_limit_(store_limit_of(config, budget_)) {
+  for (const auto& [member, bytes] : read_peer_budgets(config.data, log))
+    peers_[NodeId(member)].report.budget = bytes;
   combine_peers({});
   if (budget_ > safe_budget_)
     log_.warning("a full store may not fit into memory; lower limits.store_bytes, or add memory",
@@ -84,8 +79,15 @@ void MemoryBudget::shorten_log() {
 }
 
 void MemoryBudget::hear(Instant now, NodeId from, const MemoryReport& report) {
+  const std::uint64_t before = peers_[from].report.budget;
   peers_[from] = {report, now};
   combine_peers(now);
+  if (before == report.budget || std::min(before, report.budget) >= budget_) return;
+  PeerBudgets smaller;
+  for (const auto& [id, peer] : peers_) {
+    if (peer.report.budget < budget_) smaller[id.value()] = peer.report.budget;
+  }
+  write_peer_budgets(config_.data, smaller, log_);
 }
 
 // The budget of a silent member still counts, because the member has to catch up when it returns.

@@ -9,6 +9,7 @@ import re
 import resource
 import sys
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from messages_test import post, read, words  # noqa: E402
@@ -85,6 +86,11 @@ def check_shared_budget(build, folder, mode, sharded):
         restart(cluster, 2, "--messages.keep_bytes", "100000")
         check(until(lambda: key(cluster, "PUT", "k", "v" * 600_000).status == 200), "retention makes room")
         check(until(lambda: health(cluster).get("healthy")), "the warning ends", health(cluster))
+        cluster.kill(2)
+        restart(cluster, 1)
+        serves = until(lambda: key(cluster, "DELETE", "k").status == 200)
+        check(serves and metric(cluster, 1, "lockstep_memory_budget_bytes") == 1e6,
+              "the budget of a member that is down survives a restart")
 
 
 def check_election_and_files(build, folder):
@@ -131,6 +137,16 @@ def check_full_store(build, folder, kind, sharded):
             complete(cluster, 1, LARGE)  # the log is at its retention limit
 
 
+def check_concurrent_overwrites(build, folder, sharded):
+    cluster = Cluster(build / "lockstepd", folder, size=1, sharded=sharded, words=words("replicated"))
+    limit_memory(cluster, resource.RLIMIT_DATA)
+    value = "v" * 900_000
+    with cluster, ThreadPoolExecutor(8) as clients:
+        count = fill(lambda n: key(cluster, "PUT", n, value), 50)
+        statuses = list(clients.map(lambda n: key(cluster, "PUT", n % count, value).status, range(200)))
+        check(cluster.processes[1].poll() is None and 200 in statuses, "the log of overwrites fits", cluster.log(1))
+
+
 def check_recovery(build, folder, mode):
     """The directory was filled with more memory than the node has now."""
     with Cluster(build / "lockstepd", folder, size=1, words=words(mode, "--wal.segment_bytes", "8388608")) as cluster:
@@ -167,6 +183,7 @@ def main():
             print("skipped: sanitizers need an unlimited address space")
             return SKIPPED
         checks = [(check_full_store, resource.RLIMIT_AS, False), (check_full_store, resource.RLIMIT_DATA, True),
+                  (check_concurrent_overwrites, False), (check_concurrent_overwrites, True),
                   (check_recovery, "replicated"), (check_recovery, "multicast")]
     for run, *arguments in checks:
         with tempfile.TemporaryDirectory(prefix="lockstep-memory-") as folder:
