@@ -221,7 +221,7 @@ def check_bounds(program, ctl_program, folder):
         check(ask(api, "GET", "/v1/files/early").body == b"file", "the file is offered")
         check(cluster.messages(1) == kept and until(lambda: cluster.post(1, 301)), "and the messages go on")
         clock = ask(api, "GET", "/v1/messages?last=1").json()["clock"]
-        epoch = ask(api, "GET", "/v1/election").json()["epoch"]
+        epoch = cluster.guard("late")
         check(clock > 3600e6 and epoch > 3600, "above the times and epochs of any lost member", (clock, epoch))
         codes = [cluster.ctl("audit", "verify", cluster.data(1) / "audit.db", *flag).code
                  for flag in ([], ["--shortened"])]
