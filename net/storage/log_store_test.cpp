@@ -272,8 +272,8 @@ TEST_CASE("dump and verify look at a log that is in use and change nothing") {
 
   const auto overwrite = [&](const std::string& name, int offset) {
     std::fstream file(path + "/" + name, std::ios::in | std::ios::out | std::ios::binary);
-    file.seekp(offset);
-    file << 'Z';
+    const int before = file.seekg(offset).get();  // a checksum, which can have any value
+    file.seekp(offset).put(static_cast<char>(before ^ 'Z'));
   };
   overwrite("segment-00000002", 4090);
   CHECK(storage::verify(path).kind == Kind::torn_tail);
