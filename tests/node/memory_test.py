@@ -86,6 +86,8 @@ def check_shared_budget(build, folder, mode, sharded):
         restart(cluster, 2, "--messages.keep_bytes", "100000")
         check(until(lambda: key(cluster, "PUT", "k", "v" * 600_000).status == 200), "retention makes room")
         check(until(lambda: health(cluster).get("healthy")), "the warning ends", health(cluster))
+        restart(cluster, 2)  # without retention, its budget is small again
+        check(until(lambda: metric(cluster, 1, "lockstep_memory_budget_bytes") == 1e6), "the small budget returns")
         cluster.kill(2)
         restart(cluster, 1)
         serves = until(lambda: key(cluster, "DELETE", "k").status == 200)
@@ -133,7 +135,8 @@ def check_full_store(build, folder, kind, sharded):
                 if not until(lambda: key(cluster, "PUT", number, turn * len(LARGE)).status == 200):
                     return check(False, "a full store takes overwrites", cluster.log(1))
             restart(cluster, 1)
-            check(until(lambda: key(cluster, "GET", count - 1).body[:1] == turn.encode()), "it restarts", cluster.log(1))
+            check(until(lambda: key(cluster, "GET", count - 1).body[:1] == turn.encode()), "it restarts",
+                  cluster.log(1))
             complete(cluster, 1, LARGE)  # the log is at its retention limit
 
 
