@@ -18,7 +18,7 @@ Ten clients post ten messages each to three nodes. The results are based on 20 s
 
 The network of the reference deployment is not known. The model assumes a single region, because a leader that waits for
 another continent, at least 112 ms away, cannot answer in 45 ms. The one-way latency is log-normal with a median of 6 ms
-and a sigma of 0.8, both chosen by trial and error. Disk writes are assumed to take 1 to 4 ms. Ten clients that only
+and a sigma of 0.9, both chosen by trial and error. Disk writes are assumed to take 1 to 4 ms. Ten clients that only
 waited 45 ms for each answer would post 221 messages per second. The time between two messages of a client is therefore
 set to 212 ms, so that 100 messages take the 2.4 s of the reference.
 
