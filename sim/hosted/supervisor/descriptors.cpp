@@ -1,6 +1,6 @@
 // What the supervisor knows about a program's descriptors. That saves looking them up in /proc, and
 // running a thread only to learn that its call would block.
-#include "sim/hosted/supervisor/supervisor.hpp"
+#include "sim/hosted/supervisor/jobs.hpp"
 #ifdef __x86_64__
 
 #include <fcntl.h>
@@ -32,7 +32,7 @@ std::optional<std::pair<unsigned, unsigned>> closed_by(Registers call) {
 }  // namespace
 
 // Returns false unless the call is one of those that the filter reports only for this purpose.
-bool Supervisor::note_descriptor_change(Registers call) {
+bool Descriptors::note_descriptor_change(Registers call) {
   if (call.call() == SYS_signalfd || call.call() == SYS_signalfd4) return has_signalfd_ = true;
   const auto closed = closed_by(call);
   if (!closed) return false;
@@ -42,7 +42,7 @@ bool Supervisor::note_descriptor_change(Registers call) {
 }
 
 // Only a server's calls that close descriptors are all intercepted, so only it has this cache.
-const OpenFile* Supervisor::open_file(const Thread& thread, int descriptor) {
+const OpenFile* Descriptors::open_file(const Thread& thread, int descriptor) {
   auto& files = thread.group->files;
   if (const auto found = files.find(descriptor); found != files.end()) return found->second.get();
   auto file = std::make_unique<OpenFile>();
@@ -56,11 +56,11 @@ const OpenFile* Supervisor::open_file(const Thread& thread, int descriptor) {
                         : "); pidfd_getfd needs Linux 5.6, and in Docker --cap-add SYS_PTRACE")};
 }
 
-void Supervisor::forget_closed_files(const Thread& thread, Registers call) {
+void Descriptors::forget_closed_files(const Thread& thread, Registers call) {
   const auto closed = closed_by(call);
   if (!closed || closed->first > INT_MAX) return;
-  for (const Installed& installed : extensions_) installed.extension->note_closing();
-  withdraw_offers(*thread.group, closed->first, closed->second);
+  for (const auto& installed : jobs_.extensions.installed()) installed.extension->note_closing();
+  jobs_.go_streams.withdraw_offers(*thread.group, closed->first, closed->second);
   auto& files = thread.group->files;
   for (auto file = files.lower_bound(static_cast<int>(closed->first));
        file != files.end() && static_cast<unsigned>(file->first) <= closed->second;
@@ -69,34 +69,34 @@ void Supervisor::forget_closed_files(const Thread& thread, Registers call) {
 }
 
 // When the process ends or calls exec.
-void Supervisor::forget_files(ThreadGroup& group) {
-  for (const Installed& installed : extensions_) installed.extension->note_closing();
-  withdraw_offers(group);
+void Descriptors::forget_files(ThreadGroup& group) {
+  for (const auto& installed : jobs_.extensions.installed()) installed.extension->note_closing();
+  jobs_.go_streams.withdraw_offers(group);
   group.files.clear();
 }
 
 bool OpenFile::blocks() const { return (fcntl(copy.get(), F_GETFL) & O_NONBLOCK) == 0; }
 
-void Supervisor::note_streams_closed_on_exec(const Thread& thread) {
+void Descriptors::note_streams_closed_on_exec(const Thread& thread) {
   for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
-    if (!streams_.pipe(stream).is(thread.file(stream)))
+    if (!jobs_.streams.pipe(stream).is(thread.file(stream)))
       redirected_.set(static_cast<unsigned>(stream));
   }
 }
 
-bool Supervisor::is_original_stream(int descriptor) const {
+bool Descriptors::is_original_stream(int descriptor) const {
   const auto index = static_cast<unsigned>(descriptor);
   return index < redirected_.size() && !redirected_[index];
 }
 
-struct stat Supervisor::file_of(const Thread& thread, int descriptor) const {
-  if (is_original_stream(descriptor)) return streams_.pipe(descriptor).identity;
+struct stat Descriptors::file_of(const Thread& thread, int descriptor) const {
+  if (is_original_stream(descriptor)) return jobs_.streams.pipe(descriptor).identity;
   const auto found = thread.group->files.find(descriptor);
   return found == thread.group->files.end() ? thread.file(descriptor) : found->second->status;
 }
 
 // The result is invalid if the host refuses.
-Descriptor Supervisor::copy_descriptor(const Thread& thread, int descriptor) {
+Descriptor Descriptors::copy_descriptor(const Thread& thread, int descriptor) {
   const auto open = [](pid_t id, int flags) {
     return Descriptor(static_cast<int>(syscall(SYS_pidfd_open, id, flags)));
   };
@@ -112,7 +112,7 @@ Descriptor Supervisor::copy_descriptor(const Thread& thread, int descriptor) {
 }
 
 // REQUIRES: the thread waits in an epoll call.
-void Supervisor::watch_epoll(Thread& thread) {
+void Descriptors::watch_epoll(Thread& thread) {
   if (thread.epoll) return;
   thread.epoll = copy_descriptor(thread, thread.int_argument(0));
   // A large cluster needs the descriptors for its pipes.
@@ -121,15 +121,15 @@ void Supervisor::watch_epoll(Thread& thread) {
 
 // Repeats the thread's blocked call without running the thread. Returns false if that is
 // impossible.
-bool Supervisor::retry_in_place(Thread& thread) {
+bool Descriptors::retry_in_place(Thread& thread) {
   const bool read_deferred = std::exchange(thread.read_deferred, false);
-  if (is_server_ && !read_deferred) return retry_for_server(thread);
-  if (signals_pending_) return false;
+  if (jobs_.is_server && !read_deferred) return jobs_.shortcuts.retry_for_server(thread);
+  if (jobs_.signals_pending) return false;
   if (!read_deferred) {
     // Whether a signalfd is ready depends on which process asks.
     if (!thread.epoll || thread.epoll->get() < 0 || has_signalfd_) return false;
     if (pollfd events{thread.epoll->get(), POLLIN, 0}; ::poll(&events, 1, 0) != 0) return false;
-    finish_or_wait(thread, thread.interrupted, thread.deadline);
+    jobs_.waits.finish_or_wait(thread, thread.interrupted, thread.deadline);
   } else if (!is_original_stream(STDIN_FILENO)) {
     return false;
   }

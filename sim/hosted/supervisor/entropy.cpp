@@ -1,5 +1,4 @@
-// Replaces the randomness of the kernel and of the processor with seeded values.
-#include "sim/hosted/supervisor/supervisor.hpp"
+#include "sim/hosted/supervisor/jobs.hpp"
 #ifdef __x86_64__
 
 #include <asm/prctl.h>
@@ -52,7 +51,9 @@ bool is_random_device(const struct stat& file) {
   return S_ISCHR(file.st_mode) && (file.st_rdev == makedev(1, 8) || file.st_rdev == makedev(1, 9));
 }
 
-long Supervisor::fill_randomly(const Thread& thread, Address buffer, std::size_t size) {
+Entropy::Entropy(Jobs& jobs) : jobs_(jobs), entropy_(mix_seed(jobs.seed, 1)) {}
+
+long Entropy::fill_randomly(const Thread& thread, Address buffer, std::size_t size) {
   size = std::min(size, most_random_bytes);
   std::vector<std::uint64_t> words((size + 7) / 8);
   for (std::uint64_t& word : words) word = entropy_.next();
@@ -62,7 +63,7 @@ long Supervisor::fill_randomly(const Thread& thread, Address buffer, std::size_t
 
 // Seeds the 16 random bytes that a new program gets, and replaces or hides the kernel's vDSO,
 // through which the program could read real clocks without a system call.
-void Supervisor::rewrite_auxiliary_vector(Thread& thread) {
+void Entropy::rewrite_auxiliary_vector(Thread& thread) {
   // The stack holds argc, the arguments, a null pointer, the environment and another null pointer.
   Address place = thread.registers().rsp;
   place += (thread.read<Address>(place) + 2) * sizeof(Address);
@@ -71,7 +72,7 @@ void Supervisor::rewrite_auxiliary_vector(Thread& thread) {
     const auto entry = thread.read<Elf64_auxv_t>(place);
     if (entry.a_type == AT_NULL) return;
     if (entry.a_type == AT_SYSINFO_EHDR) {
-      const Address ours = thread.group->vdso = map_vdso(thread, entry.a_un.a_val);
+      const Address ours = thread.group->vdso = jobs_.readings.map_vdso(thread, entry.a_un.a_val);
       thread.write(place, Elf64_auxv_t{ours == 0 ? AT_IGNORE : entry.a_type, {ours}});
     }
     if (entry.a_type == AT_RANDOM) fill_randomly(thread, entry.a_un.a_val, 16);
@@ -80,21 +81,21 @@ void Supervisor::rewrite_auxiliary_vector(Thread& thread) {
 
 // After an exec. Programs ask cpuid before they use rdrand, and some processors can trap cpuid.
 // Go's runtime does not use rdrand.
-void Supervisor::hide_random_instructions(Thread& thread) {
+void Entropy::hide_random_instructions(Thread& thread) {
   ThreadGroup& group = *thread.group;
   thread.traps_cpuid =
-      !group.is_go && inject_call(thread, SYS_arch_prctl, {ARCH_SET_CPUID, 0}) == 0;
+      !group.is_go && jobs_.execution.inject_call(thread, SYS_arch_prctl, {ARCH_SET_CPUID, 0}) == 0;
   group.sees_rdrand = !group.is_go && !thread.traps_cpuid;
 }
 
 // In a virtual machine the trap nearly doubles the cost of every stop, and programs ask cpuid when
 // they start. Returns true if it has ended the trap, after which the thread repeats its call.
-bool Supervisor::end_cpuid_trap(Thread& thread) {
+bool Entropy::end_cpuid_trap(Thread& thread) {
   ThreadGroup& group = *thread.group;
   if (group.sees_rdrand && ++group.early_calls % (calls_of_a_start / 4) == 0) {
     group.sees_rdrand = group.early_calls < calls_of_a_start;
     if (maps_random_device(thread))
-      report("uses std::random_device, whose rdrand this host's processor cannot hide");
+      jobs_.report("uses std::random_device, whose rdrand this host's processor cannot hide");
   }
   if (!thread.traps_cpuid || group.has_random_device == true) return false;
   if (++group.early_calls < calls_of_a_start) return false;
@@ -104,13 +105,13 @@ bool Supervisor::end_cpuid_trap(Thread& thread) {
   call.orig_rax = SYS_arch_prctl;
   call.argument(0) = ARCH_SET_CPUID;
   call.argument(1) = 1;
-  attempt_as(thread, call);
+  jobs_.execution.attempt_as(thread, call);
   thread.traps_cpuid = false;
   thread.set(thread.call.repeating());
   return true;
 }
 
-void Supervisor::identify_processor(Registers& registers) {
+void Entropy::identify_processor(Registers& registers) {
   const auto leaf = static_cast<unsigned>(registers.rax);
   const auto subleaf = static_cast<unsigned>(registers.rcx);
   const auto [known, is_new] = processor_leaves_.try_emplace({leaf, subleaf});
@@ -125,7 +126,7 @@ void Supervisor::identify_processor(Registers& registers) {
 }
 
 // After SIGSEGV: executes rdtsc, rdtscp or cpuid for the thread. Returns false for a real fault.
-bool Supervisor::emulate_instruction(Thread& thread) {
+bool Entropy::emulate_instruction(Thread& thread) {
   Registers registers = thread.registers();
   std::array<std::uint8_t, 3> code{};
   try {
@@ -142,7 +143,8 @@ bool Supervisor::emulate_instruction(Thread& thread) {
   const bool is_rdtsc = code[1] == 0x31;
   const bool is_rdtscp = code[1] == 0x01 && code[2] == 0xf9;
   if (code[0] != 0x0f || !(is_rdtsc || is_rdtscp)) return false;
-  const auto cycles = static_cast<std::uint64_t>(read_clock(thread, CLOCK_MONOTONIC).ns());
+  const auto cycles =
+      static_cast<std::uint64_t>(jobs_.clocks.read_clock(thread, CLOCK_MONOTONIC).ns());
   registers.rax = cycles & 0xffffffffU;
   registers.rdx = cycles >> 32;
   if (is_rdtscp) registers.rcx = 0;

@@ -1,5 +1,4 @@
-// Futexes. The kernel never sees a waiter.
-#include "sim/hosted/supervisor/supervisor.hpp"
+#include "sim/hosted/supervisor/jobs.hpp"
 #ifdef __x86_64__
 
 #include <linux/futex.h>
@@ -66,11 +65,11 @@ void end_futex_wait(Thread& thread, long result) {
   thread.wait = Thread::Wait::none;
 }
 
-void Supervisor::futex(Thread& thread) {
+void Futexes::futex(Thread& thread) {
   const int operation = futex_operation(thread);
   const bool on_wall_clock = (thread.argument(1) & FUTEX_CLOCK_REALTIME) != 0;
   const auto wake = [&](int futex, std::size_t most) {
-    return wake_futex(threads_, thread, thread.argument(futex), most);
+    return wake_futex(jobs_.threads, thread, thread.argument(futex), most);
   };
   switch (operation) {
     case FUTEX_WAIT:
@@ -85,7 +84,7 @@ void Supervisor::futex(Thread& thread) {
       if (thread.read<int>(thread.argument(0)) != thread.int_argument(5))
         return thread.answer(-EAGAIN);
       [[fallthrough]];
-    case FUTEX_REQUEUE: return thread.answer(wake(0, threads_.size()));
+    case FUTEX_REQUEUE: return thread.answer(wake(0, jobs_.threads.size()));
     case FUTEX_WAKE_OP: {
       const long second = apply_futex_operation(thread) ? wake(4, thread.argument(3)) : 0;
       return thread.answer(second + wake(0, thread.argument(2)));
@@ -97,27 +96,28 @@ void Supervisor::futex(Thread& thread) {
       if ((thread.read<pid_t>(thread.argument(0)) & FUTEX_TID_MASK) != thread.id)
         return thread.answer(-EPERM);
       thread.write(thread.argument(0), 0);
-      wake(0, threads_.size());  // they all try again
+      wake(0, jobs_.threads.size());  // they all try again
       return thread.answer(0);
     default:
-      report("uses futex operation " + std::to_string(operation) + ", which is not supported");
+      jobs_.report("uses futex operation " + std::to_string(operation) +
+                   ", which is not supported");
       return thread.answer(-ENOSYS);
   }
 }
 
-void Supervisor::wait_on_futex(Thread& thread, clockid_t clock, bool absolute) {
+void Futexes::wait_on_futex(Thread& thread, clockid_t clock, bool absolute) {
   const bool endless = thread.argument(3) == 0;
   // SA_RESTART must hide a signal from sem_wait(). Callers of FUTEX_WAIT expect early returns.
   const bool restarts = endless && futex_operation(thread) == FUTEX_WAIT_BITSET;
   thread.interrupted = restarts ? restart_sys : -EINTR;
-  if (endless) return suspend(thread, Wait::futex, std::nullopt);
+  if (endless) return jobs_.scheduler.suspend(thread, Wait::futex, std::nullopt);
   const timespec timeout = checked(thread.read<timespec>(thread.argument(3)));
   thread.on_wall_clock = absolute && is_wall_clock(clock);
-  suspend(thread, Wait::futex, deadline_of(timeout, clock, absolute));
+  jobs_.scheduler.suspend(thread, Wait::futex, jobs_.clocks.deadline_of(timeout, clock, absolute));
 }
 
 // A lock with priority inheritance holds the real id of its owner, which the C library knows.
-void Supervisor::lock_futex(Thread& thread) {
+void Futexes::lock_futex(Thread& thread) {
   const auto word = thread.read<unsigned>(thread.argument(0));
   const unsigned owner = word & FUTEX_TID_MASK, own_id = static_cast<unsigned>(thread.id);
   if (owner == own_id) return thread.answer(-EDEADLK);
@@ -133,8 +133,8 @@ void Supervisor::lock_futex(Thread& thread) {
 }
 
 // When a thread ends, the kernel changes the futex on which it is joined, and its robust locks.
-void Supervisor::wake_changed_futexes(const Thread& ended) {
-  for (Thread& other : threads_) {
+void Futexes::wake_changed_futexes(const Thread& ended) {
+  for (Thread& other : jobs_.threads) {
     if (other.wait != Wait::futex) continue;
     if (other.process_id != ended.process_id && (other.argument(1) & FUTEX_PRIVATE_FLAG) != 0)
       continue;

@@ -3,7 +3,7 @@
 // The monitor (sysmon) takes the processor from a goroutine that is blocked in a system call or
 // that runs for long. To notice those, it wakes several times after every event. The supervisor
 // knows when a thread blocks or polls, so it wakes the monitor only then.
-#include "sim/hosted/supervisor/supervisor.hpp"
+#include "sim/hosted/supervisor/jobs.hpp"
 #ifdef __x86_64__
 
 #include <elf.h>
@@ -29,7 +29,7 @@ bool needs_monitor(Thread& thread) {
 }  // namespace
 
 // Go's linker gives its sections names of their own.
-bool Supervisor::is_go_program(const Thread& thread) {
+bool GoMonitor::is_go_program(const Thread& thread) {
   const std::string path = "/proc/" + std::to_string(thread.id) + "/exe";
   const Descriptor file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
   const auto read_at = [&](std::size_t offset, void* to, std::size_t size) {
@@ -45,22 +45,22 @@ bool Supervisor::is_go_program(const Thread& thread) {
 }
 
 // For nanosleep(). Returns how long the thread sleeps.
-Duration Supervisor::prolong_monitor_sleep(Thread& thread, Duration length) {
+Duration GoMonitor::prolong_monitor_sleep(Thread& thread, Duration length) {
   ThreadGroup& group = *thread.group;
   if (group.is_go && group.go_monitor == 0 && length == first_monitor_sleep &&
       thread.id != thread.process_id)
     group.go_monitor = thread.id;
   if (group.go_monitor != thread.id) return length;
-  for (Thread& other : threads_)
+  for (Thread& other : jobs_.threads)
     if (other.group == thread.group && needs_monitor(other)) return length;
   return std::max(length, longest_monitor_sleep);
 }
 
-void Supervisor::alert_monitor(Thread& waiting) {
+void GoMonitor::alert_monitor(Thread& waiting) {
   if (waiting.id == waiting.group->go_monitor || !needs_monitor(waiting)) return;
-  for (Thread& monitor : threads_) {
+  for (Thread& monitor : jobs_.threads) {
     if (monitor.id == waiting.group->go_monitor && monitor.wait == Wait::sleep)
-      monitor.deadline = std::min(*monitor.deadline, clock_ + first_monitor_sleep);
+      monitor.deadline = std::min(*monitor.deadline, jobs_.now + first_monitor_sleep);
   }
 }
 

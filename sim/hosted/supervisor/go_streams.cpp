@@ -3,7 +3,7 @@
 // Since version 1.19, all system calls outside Go's runtime go through one function. The supervisor
 // diverts it to the code below, which serves reads and writes from the network's offers in shared
 // memory, and logs them. The network gets the log at the next stop, before anything else happens.
-#include "sim/hosted/supervisor/supervisor.hpp"
+#include "sim/hosted/supervisor/jobs.hpp"
 #ifdef __x86_64__
 
 #include <fcntl.h>
@@ -126,7 +126,7 @@ lockstep_go_diversion_end:
 )");
 
 // After a handler. A stream on which a read or write has stopped is offered from now on.
-void Supervisor::offer_stream(Thread& thread) {
+void GoDiversion::offer_stream(Thread& thread) {
   const long number = thread.call.call();
   const int descriptor = thread.int_argument(0), request = thread.int_argument(1);
   if (offered_to_ && ((number == SYS_fcntl && request == F_SETFL) ||
@@ -135,13 +135,14 @@ void Supervisor::offer_stream(Thread& thread) {
     thread.passed = thread.at_entry && thread.wait == Wait::none;
   }
   ThreadGroup& group = *thread.group;
-  if ((number != SYS_read && number != SYS_write) || !group.is_go || network_ == nullptr ||
-      !patches_go_ || !preemption_.never() || (!offered_.empty() && offered_to_ != thread.group))
+  if ((number != SYS_read && number != SYS_write) || !group.is_go || jobs_.network == nullptr ||
+      !jobs_.command.patches_go || !jobs_.preemptions.are_off() ||
+      (!offered_.empty() && offered_to_ != thread.group))
     return;
   const auto known = group.files.find(descriptor);
   if (known == group.files.end() || !S_ISSOCK(known->second->status.st_mode)) return;
   if (!group.go_call_site) divert_go_calls(thread);
-  if (group.go_call_site == 0U || descriptor >= std::ssize(go_streams(vdso_).streams)) return;
+  if (group.go_call_site == 0U || descriptor >= std::ssize(go_streams(jobs_.vdso).streams)) return;
   const OpenFile& file = *known->second;
   const auto is_same = [&](const auto& one) {
     return one.second->status.st_ino == file.status.st_ino;
@@ -153,18 +154,18 @@ void Supervisor::offer_stream(Thread& thread) {
 }
 
 // At the first read or write on a socket. Older versions of Go have other code, which stays.
-void Supervisor::divert_go_calls(Thread& thread) {
+void GoDiversion::divert_go_calls(Thread& thread) {
   const Address start = thread.call.rip - go_call.size();
   std::array<std::uint8_t, 16> code{};
   thread.group->go_call_site = 0;
-  if (thread.group->vdso == 0 || spun_ > Duration()) return;
+  if (thread.group->vdso == 0 || jobs_.execution.has_preempted()) return;
   try {
     thread.read_bytes(start, code.data(), code.size());
   } catch (const BadAddress&) {
     return;  // the call is at the very edge of a mapping, so it is not the one of Go
   }
   if (!std::equal(go_call.begin(), go_call.end(), code.begin())) return;
-  std::copy(+lockstep_go_diversion, +lockstep_go_diversion_end, go_streams(vdso_).code);
+  std::copy(+lockstep_go_diversion, +lockstep_go_diversion_end, go_streams(jobs_.vdso).code);
   const Address target = thread.group->vdso + Vdso::streams_offset;
   code[0] = 0x48, code[1] = 0xba;  // mov rdx, target
   std::memcpy(&code[2], &target, sizeof target);
@@ -178,20 +179,20 @@ void Supervisor::divert_go_calls(Thread& thread) {
 }
 
 // Before the thread runs.
-void Supervisor::renew_offers(const Thread& thread) {
+void GoDiversion::renew_offers(const Thread& thread) {
   if (thread.group->go_call_site.value_or(0) == 0) return;
-  GoStreams& shared = go_streams(vdso_);
+  GoStreams& shared = go_streams(jobs_.vdso);
   shared.call_site = *thread.group->go_call_site;
   shared.calls_left = offered_to_ == thread.group ? most_calls_without_stop : 0;
-  const std::set<ino_t> revised = network_->take_revised_offers();
+  const std::set<ino_t> revised = jobs_.network->take_revised_offers();
   if (revised.empty()) return;
   for (const auto& [descriptor, file] : offered_)
     if (revised.contains(file->status.st_ino)) renew_offer(descriptor);
 }
 
-bool Supervisor::renew_offer(int descriptor) {
-  GoStreams::Stream& stream = go_streams(vdso_).streams[descriptor];
-  const auto offer = network_->offer(*offered_.at(descriptor), sizeof stream.bytes);
+bool GoDiversion::renew_offer(int descriptor) {
+  GoStreams::Stream& stream = go_streams(jobs_.vdso).streams[descriptor];
+  const auto offer = jobs_.network->offer(*offered_.at(descriptor), sizeof stream.bytes);
   stream.unread_and_one =
       offer && offer->unread ? offer->unread->copy(stream.bytes, sizeof stream.bytes) + 1 : 0;
   stream.next = 0;
@@ -200,9 +201,9 @@ bool Supervisor::renew_offer(int descriptor) {
 }
 
 // After the thread has run.
-void Supervisor::collect_used_offers(Thread& thread) {
+void GoDiversion::collect_used_offers(Thread& thread) {
   if (offered_to_ != thread.group || thread.group->go_call_site.value_or(0) == 0) return;
-  GoStreams& shared = go_streams(vdso_);
+  GoStreams& shared = go_streams(jobs_.vdso);
   thread.polling += cost_of_call * static_cast<int>(most_calls_without_stop - shared.calls_left);
   std::string_view log(shared.log, std::min(std::exchange(shared.log_size, 0), sizeof shared.log));
   while (log.size() >= sizeof(GoStreams::Use)) {
@@ -212,23 +213,23 @@ void Supervisor::collect_used_offers(Thread& thread) {
     const auto file = offered_.find(static_cast<int>(use.descriptor));
     if (file == offered_.end() || use.written > log.size())
       throw Stuck{"has overwritten the memory that it shares with Lockstep"};
-    network_->use_offer(*file->second, use.read, log.substr(0, use.written));
+    jobs_.network->use_offer(*file->second, use.read, log.substr(0, use.written));
     log.remove_prefix(use.written);
   }
 }
 
-void Supervisor::withdraw_offers(const ThreadGroup& group, unsigned first, unsigned last) {
+void GoDiversion::withdraw_offers(const ThreadGroup& group, unsigned first, unsigned last) {
   if (offered_to_.get() != &group) return;
   std::erase_if(offered_, [&](const auto& offered) {
     const auto descriptor = static_cast<unsigned>(offered.first);
     if (descriptor < first || descriptor > last) return false;
-    GoStreams::Stream& stream = go_streams(vdso_).streams[descriptor];
+    GoStreams::Stream& stream = go_streams(jobs_.vdso).streams[descriptor];
     stream.unread_and_one = stream.room = 0;
     return true;
   });
 }
 
-bool Supervisor::is_in_diversion(const Thread& thread) const {
+bool GoDiversion::is_in_diversion(const Thread& thread) const {
   const Address start = thread.group->vdso + Vdso::streams_offset;
   return thread.registers().rip - start < sizeof GoStreams::code;
 }

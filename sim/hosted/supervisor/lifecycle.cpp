@@ -1,5 +1,4 @@
-// Follows threads and processes as they start, stop and end.
-#include "sim/hosted/supervisor/supervisor.hpp"
+#include "sim/hosted/supervisor/jobs.hpp"
 #ifdef __x86_64__
 
 #include <sys/wait.h>
@@ -11,8 +10,6 @@ namespace lockstep::sim::supervisor {
 namespace {
 
 constexpr std::size_t most_threads = 4096;
-// A thread that computes this long may be spinning on a variable that another thread has to set.
-constexpr Duration first_preemption = seconds(1);
 
 bool is_crash(int status) {
   const int signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
@@ -22,20 +19,18 @@ bool is_crash(int status) {
 
 }  // namespace
 
-Supervisor::~Supervisor() {
+void Lifecycle::kill_all() {
   const AdoptOrphans adopt;
-  for (const Thread& thread : threads_) {
+  for (const Thread& thread : jobs_.threads) {
     if (thread.wait == Wait::gone) continue;
     kill(thread.process_id, SIGKILL);
     reap_process(thread.process_id);
   }
-  remove_ipc_objects();
 }
 
-Thread& Supervisor::add_thread(pid_t id, pid_t process, pid_t parent) {
-  virtual_ids_[id] = first_virtual_id_ + static_cast<pid_t>(real_ids_.size());
-  real_ids_.push_back(id);
-  Thread& thread = threads_.emplace_back();
+Thread& Lifecycle::add_thread(pid_t id, pid_t process, pid_t parent) {
+  jobs_.ids.add(id);
+  Thread& thread = jobs_.threads.emplace_back();
   thread.id = id;
   thread.process_id = process;
   thread.parent_id = parent;
@@ -43,102 +38,7 @@ Thread& Supervisor::add_thread(pid_t id, pid_t process, pid_t parent) {
   return thread;
 }
 
-// Returns the status of the running thread's next stop. Throws ThreadDied or Stuck.
-int Supervisor::await_stop(Thread& thread) {
-  Duration cpu_before, blocked;
-  thread.at_entry = thread.passed = false;
-  for (int ticks = 0;; ++ticks) {
-    int status = 0;
-    const pid_t found = waitpid(thread.id, &status, __WALL);
-    if (count_readings(thread)) {  // a reading of the clock ends a computation, like any call
-      ticks = 0;
-      blocked = Duration();
-    }
-    if (found == thread.id) {
-      granted_readings_ = 0;
-      if (WIFSTOPPED(status)) return status;
-      note_death(thread, status);
-      throw ThreadDied();
-    }
-    if (found == 0) errno = EINTR;  // see Host::Ticking
-    if (errno == ECHILD && thread.id != thread.process_id) {
-      thread.id = thread.process_id;  // exec gives a thread the id of its process
-    } else if (errno != EINTR) {
-      throw_errno("cannot wait for a supervised thread");
-    } else if (ticks == 0) {
-      cpu_before = cpu_time(thread.process_id);
-      watch_pace(thread.process_id, cpu_before);
-    } else if (const char state = thread.state(); state == 'R') {
-      watch_computation(thread, cpu_time(thread.process_id) - cpu_before);
-    } else {
-      // An exec or a fatal signal completes only after the other threads have been reaped.
-      for (Thread& other : threads_) {
-        if (other.process_id == thread.process_id && other.id != other.process_id &&
-            &other != &thread)
-          reap(other, WNOHANG);
-      }
-      if (state == 'S') blocked = blocked + Host::tick;
-      if (blocked <= cpu_limit_) continue;
-      const std::string call = thread.proc_file("syscall");
-      throw Stuck{"is blocked in system call " + call.substr(0, call.find(' ')) +
-                  ", which is not supported in virtual time" + advice(false)};
-    }
-  }
-}
-
-// What the user can do about a stuck program. Only Maelstrom's tests can run in real time.
-std::string Supervisor::advice(bool about_limit) const {
-  if (!about_limit) return is_server_ ? "" : "; use --real-time";
-  return std::string("; unless that is an endless loop, raise ") +
-         (is_server_ ? "config.cpu_limit" : "--cpu-limit or use --real-time");
-}
-
-// Detects an endless loop that makes a system call now and then, such as for a garbage collection.
-// Virtual time then advances, but too slowly for the run to end.
-void Supervisor::watch_pace(pid_t process, Duration cpu_total) {
-  if (clock_ - pace_since_ >= seconds(1)) {
-    pace_since_ = clock_;
-    pace_cpu_.clear();
-  }
-  const Duration limit = cpu_limit_ * 4;
-  if (cpu_total - pace_cpu_.try_emplace(process, cpu_total).first->second <= limit) return;
-  throw Stuck{"computed for " + to_text(limit) + " within one virtual second" + advice(true)};
-}
-
-// `used` is the processor time since the thread's latest intercepted call.
-void Supervisor::watch_computation(Thread& thread, Duration used) {
-  if (spun_ + used > cpu_limit_)
-    throw Stuck{"computed for " + to_text(cpu_limit_) + " without waiting" + advice(true)};
-  if (!has_siblings(thread) || thread.polling >= pause_at) return;
-  if (used < (thread.preempted ? Host::tick / 2 : first_preemption)) return;
-  spun_ = spun_ + used;
-  step_.repeatable = false;
-  report(
-      "has a thread that computed without a system call and was preempted in real time, so the "
-      "run may not repeat");
-  preemption_ = {};  // the thread may be spinning on a lock whose holder was preempted
-  thread.preempted = true;
-  thread.polling = pause_at;
-  thread.pause = Host::tick / 4;
-  thread.interrupt();
-}
-
-// Lets the kernel execute the thread's call without blocking, and returns the result.
-long Supervisor::attempt(Thread& thread) {
-  thread.interrupt();
-  thread.resume();
-  await_stop(thread);
-  return thread.registers().result();
-}
-
-// The same for a call that cannot block. Some calls do less if an interrupt is pending.
-long Supervisor::complete(Thread& thread) {
-  thread.resume_until_call();
-  await_stop(thread);
-  return thread.registers().result();
-}
-
-void Supervisor::on_clone(Thread& thread, bool is_vfork) {
+void Lifecycle::on_clone(Thread& thread, bool is_vfork) {
   const pid_t id = thread.new_child();
   const bool is_process = Tracee{id}.process() != thread.process_id;
   Thread& child = is_process ? add_thread(id, id, thread.process_id)
@@ -150,58 +50,58 @@ void Supervisor::on_clone(Thread& thread, bool is_vfork) {
     child.group = thread.group;
   }
   child.traps_cpuid = thread.traps_cpuid;
-  await_stop(child);
-  if (threads_.size() > most_threads)
+  jobs_.execution.await_stop(child);
+  if (jobs_.threads.size() > most_threads)
     throw Stuck{"has more than " + std::to_string(most_threads) + " threads and processes"};
-  if (!is_process) step_.started_thread = true;
+  if (!is_process) jobs_.step.started_thread = true;
   if (is_process) thread.forked = id;
-  if (is_vfork) suspend(thread, Wait::vfork, std::nullopt);
+  if (is_vfork) jobs_.scheduler.suspend(thread, Wait::vfork, std::nullopt);
 }
 
-void Supervisor::on_exec(Thread& thread) {
-  for (Thread& other : threads_) {
+void Lifecycle::on_exec(Thread& thread) {
+  for (Thread& other : jobs_.threads) {
     if (other.process_id == thread.process_id && &other != &thread) other.wait = Wait::gone;
   }
   release_vfork_parent(thread.id);
-  note_streams_closed_on_exec(thread);
+  jobs_.descriptors.note_streams_closed_on_exec(thread);
   ThreadGroup& group = *thread.group;
-  forget_files(group);
+  jobs_.descriptors.forget_files(group);
   group.go_call_site.reset();
   group.vdso = 0;
   group.go_monitor = group.early_calls = 0;
   group.has_random_device.reset();
-  group.is_go = is_server_ && is_go_program(thread);
-  attempt(thread);  // completes the exec
+  group.is_go = jobs_.is_server && jobs_.go_monitor.is_go_program(thread);
+  jobs_.execution.attempt(thread);  // completes the exec
   try {
-    rewrite_auxiliary_vector(thread);
-    if (facts_ != nullptr) hide_random_instructions(thread);
+    jobs_.entropy.rewrite_auxiliary_vector(thread);
+    if (jobs_.facts != nullptr) jobs_.entropy.hide_random_instructions(thread);
   } catch (const BadAddress&) {
     throw Stuck{"is not a readable 64-bit program, which virtual time requires"};
   }
 }
 
-void Supervisor::release_vfork_parent(pid_t child) {
-  for (Thread& thread : threads_) {
+void Lifecycle::release_vfork_parent(pid_t child) {
+  for (Thread& thread : jobs_.threads) {
     if (thread.wait == Wait::vfork && thread.forked == child) thread.wait = Wait::none;
   }
 }
 
-void Supervisor::exit_thread(Thread& thread) {
+void Lifecycle::exit_thread(Thread& thread) {
   thread.resume();
   const auto is_sibling = [&](const Thread& other) {
     return other.process_id == thread.process_id && &other != &thread && other.is_alive();
   };
-  if (std::none_of(threads_.begin(), threads_.end(), is_sibling)) throw ThreadDied();
+  if (std::none_of(jobs_.threads.begin(), jobs_.threads.end(), is_sibling)) throw ThreadDied();
   if (thread.id == thread.process_id) {
     while (thread.state() != 'Z') sched_yield();  // waitpid() would wait for the whole process
-    suspend(thread, Wait::zombie, std::nullopt);
+    jobs_.scheduler.suspend(thread, Wait::zombie, std::nullopt);
   } else {
     reap(thread);
   }
-  wake_changed_futexes(thread);
+  jobs_.futexes.wake_changed_futexes(thread);
 }
 
-void Supervisor::reap(Thread& thread, int options) {
+void Lifecycle::reap(Thread& thread, int options) {
   while (thread.wait != Wait::gone) {
     int status = 0;
     const pid_t found = waitpid(thread.id, &status, __WALL | options);
@@ -212,35 +112,35 @@ void Supervisor::reap(Thread& thread, int options) {
 }
 
 // REQUIRES: the process is exiting. The kernel reports its first thread last.
-void Supervisor::reap_process(pid_t process) {
+void Lifecycle::reap_process(pid_t process) {
   for (const bool first : {false, true}) {
-    for (Thread& thread : threads_) {
+    for (Thread& thread : jobs_.threads) {
       if (thread.process_id == process && (thread.id == process) == first) reap(thread);
     }
   }
 }
 
-void Supervisor::note_death(Thread& thread, int status) {
+void Lifecycle::note_death(Thread& thread, int status) {
   thread.wait = Wait::gone;
-  ++changes_;
+  ++jobs_.changes;
   if (thread.id != thread.process_id) return;
-  signals_pending_ = true;  // SIGCHLD
+  jobs_.signals_pending = true;  // SIGCHLD
   release_vfork_parent(thread.id);
-  forget_files(*thread.group);
-  wake_changed_futexes(thread);
-  for (Thread& other : threads_)
+  jobs_.descriptors.forget_files(*thread.group);
+  jobs_.futexes.wake_changed_futexes(thread);
+  for (Thread& other : jobs_.threads)
     if (other.parent_id == thread.id) other.parent_id = 0;
-  const pid_t id = virtual_id(thread.id);
-  std::erase_if(timers_, [&](const auto& timer) { return std::get<0>(timer.first) == id; });
+  jobs_.timers.forget(jobs_.ids.virtual_id(thread.id));
   // A wrapper may leave the real program running in the background.
-  const bool others_live = std::any_of(threads_.begin(), threads_.end(),
+  const bool others_live = std::any_of(jobs_.threads.begin(), jobs_.threads.end(),
                                        [](const Thread& other) { return other.is_alive(); });
   const std::string& command = thread.group->command;
-  const bool daemon_crashed = is_server_ && thread.parent_id == 0 && is_crash(status);
+  const bool daemon_crashed = jobs_.is_server && thread.parent_id == 0 && is_crash(status);
   if (others_live && !daemon_crashed && (command.empty() || status == 0)) return;
-  step_.state = Step::State::exited;
-  step_.reason = exit_text(status);
-  if (has_companions_ && !command.empty()) step_.reason += " (" + command + ")";
+  jobs_.step.state = Step::State::exited;
+  jobs_.step.reason = exit_text(status);
+  if (!jobs_.command.companions.empty() && !command.empty())
+    jobs_.step.reason += " (" + command + ")";
 }
 
 }  // namespace lockstep::sim::supervisor

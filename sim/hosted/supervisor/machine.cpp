@@ -1,5 +1,4 @@
-// The invented machine of a server: its name, size, user and limits, and the calls that it lacks.
-#include "sim/hosted/supervisor/supervisor.hpp"
+#include "sim/hosted/supervisor/jobs.hpp"
 #ifdef __x86_64__
 
 #include <fcntl.h>
@@ -80,7 +79,7 @@ void appear_as_ordinary_user() {
 }  // namespace
 
 // Runs in the new process. A host with lower hard limits shows those.
-void Supervisor::enter_machine() const {
+void InventedMachine::enter_machine() const {
   const auto limit = [](auto resource, rlim_t soft, rlim_t hard) {
     rlimit now{};
     getrlimit(resource, &now);
@@ -96,21 +95,21 @@ void Supervisor::enter_machine() const {
   for (const auto resource : {RLIMIT_AS, RLIMIT_DATA, RLIMIT_FSIZE, RLIMIT_CPU})
     limit(resource, RLIM_INFINITY, RLIM_INFINITY);
   umask(022);
-  if (geteuid() == 0 && !facts_->stays_root) appear_as_ordinary_user();
+  if (geteuid() == 0 && !jobs_.facts->stays_root) appear_as_ordinary_user();
 }
 
-void Supervisor::add_machine_calls(CallTable& table) {
+void InventedMachine::add_machine_calls(CallTable& table) {
   table.add({SYS_uname}, [](Supervisor& self, Thread& thread) {
     utsname names{"Linux", "localhost", "", "#1 SMP", "x86_64", "(none)"};
     std::strcpy(names.release, kernel_release);
-    if (self.facts_ != nullptr)
-      std::snprintf(names.nodename, sizeof names.nodename, "%s", self.facts_->name.c_str());
+    if (self.jobs().facts != nullptr)
+      std::snprintf(names.nodename, sizeof names.nodename, "%s", self.jobs().facts->name.c_str());
     thread.write(thread.argument(0), names);
     thread.answer(0);
   });
   table.add({SYS_sysinfo}, [](Supervisor& self, Thread& thread) {
     struct sysinfo machine {};
-    machine.uptime = timespec_of(self.read_clock(thread, CLOCK_BOOTTIME)).tv_sec;
+    machine.uptime = timespec_of(self.jobs().clocks.read_clock(thread, CLOCK_BOOTTIME)).tv_sec;
     machine.totalram = machine_memory;
     machine.freeram = free_memory;
     machine.procs = 1;
@@ -121,26 +120,27 @@ void Supervisor::add_machine_calls(CallTable& table) {
   table.add({SYS_adjtimex, SYS_clock_adjtime}, [](Supervisor& self, Thread& thread) {
     const Address place = thread.argument(thread.call.call() == SYS_adjtimex ? 0 : 1);
     if (thread.read<timex>(place).modes != 0) {
-      self.report("adjusts the clock, which is not supported");
+      self.jobs().report("adjusts the clock, which is not supported");
       return thread.answer(-EPERM);
     }
     timex state{};
-    state.time = timeval_of(timespec_of(self.read_clock(thread, CLOCK_REALTIME)));
+    state.time = timeval_of(timespec_of(self.jobs().clocks.read_clock(thread, CLOCK_REALTIME)));
     thread.write(place, state);
     thread.answer(TIME_OK);
   });
-  table.add({SYS_shmget, SYS_semget, SYS_msgget},
-            [](Supervisor& self, Thread& thread) { self.create_ipc_object(thread); });
+  table.add({SYS_shmget, SYS_semget, SYS_msgget}, [](Supervisor& self, Thread& thread) {
+    self.jobs().machine.create_ipc_object(thread);
+  });
   // Programs fall back to openat() when this is missing.
   table.add({SYS_openat2}, [](Supervisor&, Thread& thread) { thread.answer(-ENOSYS); });
 }
 
-void Supervisor::add_unsupported_calls(CallTable& table) {
+void InventedMachine::add_unsupported_calls(CallTable& table) {
   const Handler refuse = [](Supervisor& self, Thread& thread) {
     for (const auto& [number, name, error] : unsupported_calls) {
       if (number != thread.call.call()) continue;
-      self.report(std::string("calls ") + name + ", which " +
-                  (error == 0 ? "depends on the host" : "is not supported and fails"));
+      self.jobs().report(std::string("calls ") + name + ", which " +
+                         (error == 0 ? "depends on the host" : "is not supported and fails"));
       if (error != 0) thread.answer(-error);
     }
   };
@@ -148,18 +148,18 @@ void Supervisor::add_unsupported_calls(CallTable& table) {
 }
 
 // System V objects are named by keys that the whole host shares, and they outlive their processes.
-void Supervisor::create_ipc_object(Thread& thread) {
+void InventedMachine::create_ipc_object(Thread& thread) {
   Registers call = thread.call;
-  const auto own = static_cast<std::uint64_t>(real_ids_.front());
+  const auto own = static_cast<std::uint64_t>(jobs_.ids.first_real_id());
   if (thread.int_argument(0) != IPC_PRIVATE)
     call.argument(0) = mix_seed(own, static_cast<unsigned>(thread.argument(0))) >> 33 | 1;
-  const long id = attempt_as(thread, call);
+  const long id = jobs_.execution.attempt_as(thread, call);
   if (id >= 0) ipc_objects_.emplace_back(call.call(), static_cast<int>(id));
   thread.answer(id);
 }
 
 // The program may have removed some of them already.
-void Supervisor::remove_ipc_objects() const {
+void InventedMachine::remove_ipc_objects() const {
   for (const auto& [call, id] : ipc_objects_) {
     if (call == SYS_shmget) shmctl(id, IPC_RMID, nullptr);
     if (call == SYS_semget) semctl(id, 0, IPC_RMID);

@@ -2,7 +2,7 @@
 //
 // A server can open invented versions of the common ones, and the real ones that describe only its
 // own process. The rest of /proc and /sys does not exist. Any program may use its ids in /proc.
-#include "sim/hosted/supervisor/supervisor.hpp"
+#include "sim/hosted/supervisor/jobs.hpp"
 #ifdef __x86_64__
 
 #include <elf.h>
@@ -97,7 +97,7 @@ std::string random_uuid(Random random) {
 }  // namespace
 
 // Returns whether it has handled the call.
-bool Supervisor::redirect_path(Thread& thread) {
+bool MachineFiles::redirect_path(Thread& thread) {
   const long number = thread.call.call();
   const int index = path_argument(number);
   if (index < 0 || thread.argument(index) == 0) return false;
@@ -113,10 +113,11 @@ bool Supervisor::redirect_path(Thread& thread) {
   for (; parts[0] == "proc" && name < parts.size() && name <= 3; name += 2) {
     if (name == 3 && parts[2] != "task") break;
     const pid_t seen = std::atoi(parts[name].c_str());
-    const pid_t id = is_among(parts[name], {"self", "thread-self"}) ? thread.id : real_id(seen);
-    const auto found = std::find_if(threads_.begin(), threads_.end(),
+    const pid_t id =
+        is_among(parts[name], {"self", "thread-self"}) ? thread.id : jobs_.ids.real_id(seen);
+    const auto found = std::find_if(jobs_.threads.begin(), jobs_.threads.end(),
                                     [&](const Thread& one) { return one.id == id; });
-    if (found == threads_.end()) break;
+    if (found == jobs_.threads.end()) break;
     owner = &*found;
     if (seen == 0 || seen == id) continue;
     parts[name] = std::to_string(id);
@@ -126,13 +127,13 @@ bool Supervisor::redirect_path(Thread& thread) {
   const std::string path = joined_path(parts);
 
   if (path == "/proc/self" && (number == SYS_readlink || number == SYS_readlinkat)) {
-    const std::string id = std::to_string(virtual_id(thread.process_id));
+    const std::string id = std::to_string(jobs_.ids.virtual_id(thread.process_id));
     const std::size_t size = std::min<std::size_t>(id.size(), thread.argument(index + 2));
     thread.write_bytes(thread.argument(index + 1), id.data(), size);
     thread.answer(static_cast<long>(size));
     return true;
   }
-  if (facts_ != nullptr) {
+  if (jobs_.facts != nullptr) {
     const bool opens = number == SYS_open || number == SYS_openat;
     const std::string first = name < parts.size() ? parts[name] : "";
     const auto content =
@@ -149,57 +150,61 @@ bool Supervisor::redirect_path(Thread& thread) {
       return true;
     }
     if (parts[0] != "etc" && lists_host && opens)
-      report("opens a folder of /" + parts[0] + ", which shows the host's processes or devices");
+      jobs_.report("opens a folder of /" + parts[0] +
+                   ", which shows the host's processes or devices");
   }
   if (!translated || thread.group->vdso == 0) return false;
   Registers call = thread.call;
-  call.argument(index) = lend(thread, path.c_str(), path.size() + 1);
-  finish_or_wait(thread, attempt_as(thread, call));
+  call.argument(index) = jobs_.execution.lend(thread, path.c_str(), path.size() + 1);
+  jobs_.waits.finish_or_wait(thread, jobs_.execution.attempt_as(thread, call));
   return true;
 }
 
-void Supervisor::open_invented_file(Thread& thread, const std::string& content, Address flags) {
+void MachineFiles::open_invented_file(Thread& thread, const std::string& content, Address flags) {
   Registers create = thread.call;
   create.orig_rax = SYS_memfd_create;
-  create.argument(0) = lend(thread, "", 1);
+  create.argument(0) = jobs_.execution.lend(thread, "", 1);
   create.argument(1) = (flags & O_CLOEXEC) != 0 ? MFD_CLOEXEC : 0;
-  const long descriptor = attempt_as(thread, create);
+  const long descriptor = jobs_.execution.attempt_as(thread, create);
   thread.answer(descriptor);
   if (descriptor < 0 || content.empty()) return;
-  const int copy = open_file(thread, static_cast<int>(descriptor))->copy.get();
-  const std::array<timespec, 2> times{timespec_of(epoch_), timespec_of(epoch_)};
+  const int copy = jobs_.descriptors.open_file(thread, static_cast<int>(descriptor))->copy.get();
+  const std::array<timespec, 2> times{timespec_of(jobs_.epoch), timespec_of(jobs_.epoch)};
   if (pwrite(copy, content.data(), content.size(), 0) < 0 || futimens(copy, times.data()) != 0)
     throw_errno("cannot fill a file of the invented machine");
 }
 
-std::optional<std::string> Supervisor::machine_file(const std::string& path) {
+std::optional<std::string> MachineFiles::machine_file(const std::string& path) {
   for (const auto& [name, content] : fixed_machine_files)
     if (path == name) return content;
-  const long uptime = timespec_of(origin_of(CLOCK_BOOTTIME) + clock_.since_start()).tv_sec;
+  const long uptime =
+      timespec_of(jobs_.clocks.origin_of(CLOCK_BOOTTIME) + jobs_.now.since_start()).tv_sec;
   std::uint64_t machine = 0;
-  for (const char letter : facts_->name) machine = mix_seed(machine, std::uint64_t(letter));
+  for (const char letter : jobs_.facts->name) machine = mix_seed(machine, std::uint64_t(letter));
   if (path == "/etc/hosts") {
     std::string text = "127.0.0.1 localhost\n::1 ip6-localhost\n";
-    for (const auto& [name, address] : facts_->hosts) text += address + ' ' + name + '\n';
+    for (const auto& [name, address] : jobs_.facts->hosts) text += address + ' ' + name + '\n';
     return text;
   }
-  if (is_among(path, {"/etc/hostname", "/proc/sys/kernel/hostname"})) return facts_->name + '\n';
+  if (is_among(path, {"/etc/hostname", "/proc/sys/kernel/hostname"}))
+    return jobs_.facts->name + '\n';
   if (path == "/etc/machine-id") return printed("%016lx%016lx\n", machine, ~machine);
   const bool is_root = geteuid() == 0;
   const unsigned user = is_root ? 1000 : geteuid(), group = is_root ? 1000 : getegid();
-  if (path == "/etc/passwd" && !facts_->stays_root) {
+  if (path == "/etc/passwd" && !jobs_.facts->stays_root) {
     return printed(
         "root:x:0:0::/:/bin/sh\nlockstep:x:%u:%u::/nonexistent:/bin/sh\n"
         "nobody:x:65534:65534::/nonexistent:/bin/false\n",
         user, group);
   }
-  if (path == "/etc/group" && !facts_->stays_root)
+  if (path == "/etc/group" && !jobs_.facts->stays_root)
     return printed("root:x:0:\nlockstep:x:%u:\nnogroup:x:65534:\n", group);
   if (path == "/proc/sys/kernel/osrelease") return printed("%s\n", kernel_release);
   if (path == "/proc/version") return printed("Linux version %s\n", kernel_release);
-  if (path == "/proc/sys/kernel/random/uuid") return random_uuid(Random(entropy_.next()));
+  if (path == "/proc/sys/kernel/random/uuid")
+    return random_uuid(Random(jobs_.entropy.random().next()));
   if (path == "/proc/sys/kernel/random/boot_id")
-    return random_uuid(Random(mix_seed(machine, std::uint64_t(facts_->booted.ns()))));
+    return random_uuid(Random(mix_seed(machine, std::uint64_t(jobs_.facts->booted.ns()))));
   if (path == "/proc/uptime") return printed("%ld.00 %ld.00\n", uptime, uptime);
   if (path == "/proc/meminfo") {
     return printed(
@@ -215,16 +220,19 @@ std::optional<std::string> Supervisor::machine_file(const std::string& path) {
   if (path != "/proc/stat") return std::nullopt;
   return "cpu  0 0 0 0 0 0 0 0 0 0\n" + for_each_processor("cpu%d 0 0 0 0 0 0 0 0 0 0\n") +
          printed("intr 0\nctxt 0\nbtime %ld\nprocesses 1\nprocs_running 1\nprocs_blocked 0\n",
-                 timespec_of(origin_of(CLOCK_REALTIME) - origin_of(CLOCK_BOOTTIME)).tv_sec);
+                 timespec_of(jobs_.clocks.origin_of(CLOCK_REALTIME) -
+                             jobs_.clocks.origin_of(CLOCK_BOOTTIME))
+                     .tv_sec);
 }
 
 // Every process seems to have 256 MiB of address space, of which 16 MiB are resident.
-std::optional<std::string> Supervisor::process_file(const Thread& owner,
-                                                    const std::string& name) const {
-  const long threads = std::count_if(threads_.begin(), threads_.end(), [&](const Thread& other) {
-    return other.group == owner.group && other.is_alive();
-  });
-  const pid_t id = virtual_id(owner.process_id), parent = virtual_id(owner.parent_id);
+std::optional<std::string> MachineFiles::process_file(const Thread& owner,
+                                                      const std::string& name) const {
+  const long threads = std::count_if(
+      jobs_.threads.begin(), jobs_.threads.end(),
+      [&](const Thread& other) { return other.group == owner.group && other.is_alive(); });
+  const pid_t id = jobs_.ids.virtual_id(owner.process_id),
+              parent = jobs_.ids.virtual_id(owner.parent_id);
   const auto command = [&] {
     const std::string line = owner.proc_file("comm");
     return line.substr(0, line.find('\n'));

@@ -2,7 +2,7 @@
 //
 // A preemption lasts for some virtual time. Merely switching threads would find little: computing
 // takes no time, so one request would still be finished before the next one arrives.
-#include "sim/hosted/supervisor/supervisor.hpp"
+#include "sim/hosted/supervisor/jobs.hpp"
 #ifdef __x86_64__
 
 #include <sys/syscall.h>
@@ -42,15 +42,20 @@ bool draw_preemption(long call, Ratio probability, Random& random) {
 
 }  // namespace
 
-bool Supervisor::has_siblings(const Thread& thread) const {
-  return std::any_of(threads_.begin(), threads_.end(), [&](const Thread& other) {
+Preemptions::Preemptions(Jobs& jobs)
+    : jobs_(jobs),
+      preemption_(jobs.command.preemption),
+      preemption_random_(mix_seed(jobs.seed, 3)) {}
+
+bool Preemptions::has_siblings(const Thread& thread) const {
+  return std::any_of(jobs_.threads.begin(), jobs_.threads.end(), [&](const Thread& other) {
     return other.process_id == thread.process_id && &other != &thread;
   });
 }
 
-Supervisor::Preemption Supervisor::choose_preemption(const Thread& thread) {
+Preemptions::Preemption Preemptions::choose_preemption(const Thread& thread) {
   const long call = thread.call.call();
-  if (thread.retrying || clock_ < next_preemption_ || !has_siblings(thread) ||
+  if (thread.retrying || jobs_.now < next_preemption_ || !has_siblings(thread) ||
       !draw_preemption(call, preemption_, preemption_random_))
     return Preemption::none;
   // The kernel may execute a read only when the thread resumes, and by then the read could block.
@@ -60,21 +65,21 @@ Supervisor::Preemption Supervisor::choose_preemption(const Thread& thread) {
 
 // Draws as choose_preemption() would for up to `most` readings of the clock in a row. Returns the
 // number of readings before the first one that is preempted.
-std::int64_t Supervisor::pass_readings(const Thread& thread, std::int64_t most,
-                                       Random& random) const {
+std::int64_t Preemptions::pass_readings(const Thread& thread, std::int64_t most,
+                                        Random& random) const {
   if (preemption_.never() || !has_siblings(thread)) return std::max<std::int64_t>(most, 0);
   std::int64_t count = 0;
-  for (Instant at = clock_; count < most; ++count, at = at + reading_time) {
+  for (Instant at = jobs_.now; count < most; ++count, at = at + reading_time) {
     if (at >= next_preemption_ && draw_preemption(SYS_clock_gettime, preemption_, random)) break;
   }
   return count;
 }
 
-void Supervisor::preempt(Thread& thread) {
+void Preemptions::preempt(Thread& thread) {
   const Duration length = shortest_preemption * (1 << preemption_random_.below(preemption_lengths));
-  next_preemption_ = clock_ + length * preemption_spacing;
-  ++step_.preemptions;
-  suspend(thread, Wait::preempted, clock_ + length);
+  next_preemption_ = jobs_.now + length * preemption_spacing;
+  ++jobs_.step.preemptions;
+  jobs_.scheduler.suspend(thread, Wait::preempted, jobs_.now + length);
 }
 
 }  // namespace lockstep::sim::supervisor

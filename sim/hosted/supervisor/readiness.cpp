@@ -1,6 +1,6 @@
 // Asks the supervisor's copies of a server's descriptors whether a call would block. A call that
 // would not needs no second stop, and a call that still would needs no further attempt.
-#include "sim/hosted/supervisor/supervisor.hpp"
+#include "sim/hosted/supervisor/jobs.hpp"
 #ifdef __x86_64__
 
 #include <sys/select.h>
@@ -54,14 +54,14 @@ std::optional<std::vector<pollfd>> awaited_by(Thread& thread) {
 }  // namespace
 
 // Whether any descriptor of the thread's call is ready, or nothing if only an attempt can tell.
-std::optional<bool> Supervisor::is_ready(Thread& thread) {
+std::optional<bool> Shortcuts::is_ready(Thread& thread) {
   // Whether a signalfd is ready depends on which process asks.
-  if (has_signalfd_ && signals_pending_) return std::nullopt;
+  if (jobs_.descriptors.has_signalfd() && jobs_.signals_pending) return std::nullopt;
   std::optional<std::vector<pollfd>> awaited = awaited_by(thread);
   if (!awaited) return std::nullopt;
   for (pollfd& one : *awaited) {
     if (one.fd < 0) continue;
-    const OpenFile* const file = open_file(thread, one.fd);
+    const OpenFile* const file = jobs_.descriptors.open_file(thread, one.fd);
     if (file == nullptr) return std::nullopt;
     one.fd = file->copy.get();
   }
@@ -72,7 +72,7 @@ std::optional<bool> Supervisor::is_ready(Thread& thread) {
 }
 
 // Returns whether it has handled the call.
-bool Supervisor::take_shortcut(Thread& thread) {
+bool Shortcuts::take_shortcut(Thread& thread) {
   const long number = thread.call.call();
   const auto pass = [&](int cost) {
     thread.polling += cost;
@@ -87,22 +87,23 @@ bool Supervisor::take_shortcut(Thread& thread) {
         thread.group->is_go && number == SYS_epoll_pwait && thread.int_argument(3) > 1;
     std::optional<Instant> deadline = thread.retrying ? thread.deadline : std::nullopt;
     if (const int timeout = thread.int_argument(3); timeout >= 0 && !thread.retrying)
-      deadline = clock_ + milliseconds(timeout) + (is_go_timer ? milliseconds(1) : Duration());
-    finish_or_wait(thread, -EINTR, deadline);
+      deadline = jobs_.now + milliseconds(timeout) + (is_go_timer ? milliseconds(1) : Duration());
+    jobs_.waits.finish_or_wait(thread, -EINTR, deadline);
     return true;
   }
   const short direction = direction_of(number);
   if (direction == 0 || number == SYS_sendfile || thread.written > 0) return false;
-  if (is_original_stream(thread.int_argument(0))) return false;
-  const OpenFile* const file = open_file(thread, thread.int_argument(0));
+  if (jobs_.descriptors.is_original_stream(thread.int_argument(0))) return false;
+  const OpenFile* const file = jobs_.descriptors.open_file(thread, thread.int_argument(0));
   if (file == nullptr) return pass(cost_of_call);
   const mode_t mode = file->status.st_mode;
   // Kernels give eventfds and the like either no type or that of a regular file of size 0.
   const bool is_stored = S_ISREG(mode) && (direction == POLLOUT || file->status.st_size > 0);
   if (is_stored) return pass(0);
-  const bool may_be_signalfd = has_signalfd_ && !S_ISSOCK(mode) && !S_ISFIFO(mode);
+  const bool may_be_signalfd =
+      jobs_.descriptors.has_signalfd() && !S_ISSOCK(mode) && !S_ISFIFO(mode);
   if (is_random_device(file->status) || (may_be_signalfd && direction == POLLIN) ||
-      streams_.destination(file->status, step_) != nullptr)
+      jobs_.streams.destination(file->status, jobs_.step) != nullptr)
     return false;
   if ((message_flags(thread) & MSG_DONTWAIT) != 0 || !file->blocks()) return pass(cost_of_write);
   return direction == POLLIN && number != SYS_recvmmsg &&
@@ -110,10 +111,10 @@ bool Supervisor::take_shortcut(Thread& thread) {
 }
 
 // Like retry_in_place().
-bool Supervisor::retry_for_server(Thread& thread) {
+bool Shortcuts::retry_for_server(Thread& thread) {
   const bool is_epoll = is_epoll_wait(thread.call.call());
   if (thread.in_extension || (thread.at_entry && is_epoll)) {
-    dispatch(thread);
+    jobs_.scheduler.dispatch(thread);
     return true;
   }
   try {
@@ -122,7 +123,7 @@ bool Supervisor::retry_for_server(Thread& thread) {
   } catch (const BadAddress&) {
     return false;  // the attempt reports it
   }
-  suspend(thread, Wait::kernel, thread.deadline);
+  jobs_.scheduler.suspend(thread, Wait::kernel, thread.deadline);
   thread.retrying = false;
   return true;
 }

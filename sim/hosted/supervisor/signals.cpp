@@ -1,5 +1,4 @@
-// Signals that the program sends, and the waits that they end.
-#include "sim/hosted/supervisor/supervisor.hpp"
+#include "sim/hosted/supervisor/jobs.hpp"
 #ifdef __x86_64__
 
 #include <sys/syscall.h>
@@ -13,23 +12,23 @@
 namespace lockstep::sim::supervisor {
 
 // Whether the sender's kill(), tkill() or tgkill() reaches the other thread's process.
-bool Supervisor::is_target(Thread& sender, const Thread& other) const {
-  const pid_t target = real_id(sender.int_argument(0));
+bool Signals::is_target(Thread& sender, const Thread& other) const {
+  const pid_t target = jobs_.ids.real_id(sender.int_argument(0));
   if (!other.is_alive() && other.wait != Wait::zombie) return false;
   if (target > 0) return other.id == target;
   return getpgid(other.id) == (target == 0 ? getpgid(sender.id) : -target);
 }
 
-void Supervisor::send_signal(Thread& thread) {
+void Signals::send_signal(Thread& thread) {
   const bool two_ids = thread.call.call() == SYS_tgkill;
   const int signal = thread.int_argument(two_ids ? 2 : 1);
-  const pid_t target = real_id(thread.int_argument(0));
+  const pid_t target = jobs_.ids.real_id(thread.int_argument(0));
   // A server is alone on its machine.
-  if (is_server_ && target != 0 && !virtual_ids_.contains(std::abs(target)))
+  if (jobs_.is_server && target != 0 && !jobs_.ids.knows(std::abs(target)))
     return thread.answer(-ESRCH);
   if (signal == SIGSTOP || signal == SIGCONT) {
     bool found = false;
-    for (const Thread& other : threads_) {
+    for (const Thread& other : jobs_.threads) {
       if (!is_target(thread, other)) continue;
       found = true;
       if (std::exchange(other.group->stopped, signal == SIGSTOP) != (signal == SIGSTOP))
@@ -37,23 +36,24 @@ void Supervisor::send_signal(Thread& thread) {
     }
     if (found && signal == SIGSTOP) return thread.answer(0);
   }
-  const long result =
-      two_ids ? attempt_with_real_ids(thread, {0, 1}) : attempt_with_real_ids(thread, {0});
+  const long result = two_ids ? jobs_.ids.attempt_with_real_ids(thread, {0, 1})
+                              : jobs_.ids.attempt_with_real_ids(thread, {0});
   thread.answer(result);
-  signals_pending_ = true;
+  jobs_.signals_pending = true;
   if (result != 0 || signal != SIGKILL) return;
   // This signal alone acts on stopped threads.
-  for (const Thread& other : threads_)
-    if (is_target(thread, other)) reap_process(other.process_id);
+  for (const Thread& other : jobs_.threads)
+    if (is_target(thread, other)) jobs_.lifecycle.reap_process(other.process_id);
 }
 
 // Ends the wait of one thread that has a signal to handle. Returns whether there was one.
-bool Supervisor::wake_for_signal() {
-  signals_pending_ = false;
-  for (Thread& thread : threads_) {
+bool Signals::wake_for_signal() {
+  jobs_.signals_pending = false;
+  for (Thread& thread : jobs_.threads) {
     if (!thread.is_alive()) continue;
     const PendingSignals signals = thread.pending_signals();
-    if (signals.pending != 0 || (has_signalfd_ && signals.held != 0)) signals_pending_ = true;
+    if (signals.pending != 0 || (jobs_.descriptors.has_signalfd() && signals.held != 0))
+      jobs_.signals_pending = true;
     if ((signals.pending & ~signals.blocked) == 0 || thread.wait == Wait::vfork ||
         thread.wait == Wait::device || !thread.interruptible || thread.group->stopped)
       continue;
@@ -63,14 +63,14 @@ bool Supervisor::wake_for_signal() {
     if (may_restart && thread.at_entry) {
       thread.set(thread.call.returning(0));
       try {
-        attempt(thread);  // moves on to the end of the call, without executing it
+        jobs_.execution.attempt(thread);  // moves on to the end of the call, without executing it
       } catch (const ThreadDied&) {
-        reap_process(thread.process_id);
+        jobs_.lifecycle.reap_process(thread.process_id);
         return true;
       }
     }
     if (may_restart) {
-      store_time_left(thread);
+      jobs_.waits.store_time_left(thread);
       Registers interrupted = thread.call;  // the kernel restarts the call if the handler asks
       interrupted.rax = static_cast<Address>(thread.interrupted);
       thread.set(interrupted);
@@ -87,11 +87,11 @@ bool Supervisor::wake_for_signal() {
 }
 
 // Stores the remaining time, and returns the result of the call.
-long Supervisor::interrupt_sleep(Thread& thread) const {
+long Signals::interrupt_sleep(Thread& thread) const {
   const bool has_flags = thread.call.call() == SYS_clock_nanosleep;
   if (has_flags && (thread.argument(1) & TIMER_ABSTIME) != 0) return -EINTR;
   try {
-    thread.write(thread.argument(has_flags ? 3 : 1), timespec_of(*thread.deadline - clock_));
+    thread.write(thread.argument(has_flags ? 3 : 1), timespec_of(*thread.deadline - jobs_.now));
   } catch (const BadAddress&) {
     return -EFAULT;
   }

@@ -18,16 +18,13 @@
 #include <cstdlib>
 #include <system_error>
 
+#include "sim/hosted/supervisor/jobs.hpp"
 #include "sim/hosted/supervisor/process.hpp"
-#include "sim/hosted/supervisor/supervisor.hpp"
 
 namespace lockstep::sim::supervisor {
 
 #ifdef __x86_64__
 namespace {
-
-// Virtual ids start above the kernel's limit, so that they never name a real process.
-constexpr std::int64_t least_virtual_id = 5'000'000, greatest_first_id = 90'000'000;
 
 // A seccomp program. The first rule that applies to a call decides.
 class CallFilter {
@@ -102,45 +99,38 @@ void allow_many_descriptors() {
 }  // namespace
 
 Supervisor::Supervisor(const Command& command, const VirtualHost& host)
-    : entropy_(mix_seed(host.seed, 1)),
-      schedule_(mix_seed(host.seed, 2)),
-      preemption_random_(mix_seed(host.seed, 3)),
-      preemption_(command.preemption),
-      patches_go_(command.patches_go),
-      epoch_(host.epoch),
-      cpu_limit_(command.cpu_limit),
-      first_virtual_id_(static_cast<pid_t>(entropy_.between(least_virtual_id, greatest_first_id))),
-      facts_(host.facts),
-      is_server_(host.facts != nullptr || host.network != nullptr || host.disk != nullptr),
-      has_companions_(!command.companions.empty()),
-      network_(host.network) {
-  for (Extension* const extension : {host.network, host.disk}) {
-    if (extension == nullptr) continue;
-    Installed& installed = extensions_.emplace_back(Installed{extension, {}});
-    for (const long number : extension->calls())
-      installed.calls.set(static_cast<std::size_t>(number));
-  }
-  if (is_server_) {
+    : jobs_(std::make_unique<Jobs>(*this, command, host)) {
+  if (jobs_->is_server) {
     allow_many_descriptors();
-    host_->keep_ticking();
+    jobs_->host->keep_ticking();
   }
-  start_command(command, command.arguments, !has_companions_);
+  jobs_->starter.start_command(command, command.arguments, command.companions.empty());
   for (const std::vector<std::string>& arguments : command.companions)
-    start_command(command, arguments, &arguments == &command.companions.back());
+    jobs_->starter.start_command(command, arguments, &arguments == &command.companions.back());
 }
 
-void Supervisor::start_command(Command command, const std::vector<std::string>& arguments,
-                               bool is_last) {
+Supervisor::~Supervisor() {
+  jobs_->lifecycle.kill_all();
+  jobs_->machine.remove_ipc_objects();
+}
+
+Step Supervisor::step(Instant now, std::string_view input) {
+  return jobs_->scheduler.step(now, input);
+}
+
+void Starter::start_command(Command command, const std::vector<std::string>& arguments,
+                            bool is_last) {
   command.arguments = arguments;
   Pipe traced, prepared;
   const auto prepare = [&] {
-    for (const Installed& installed : extensions_) installed.extension->prepare_process();
-    if (facts_ != nullptr) enter_machine();
+    for (const auto& installed : jobs_.extensions.installed())
+      installed.extension->prepare_process();
+    if (jobs_.facts != nullptr) jobs_.machine.enter_machine();
     wait_until_traced(traced);
     fix_process_settings();
     install_filter();
   };
-  const pid_t id = streams_.launch(command, prepare, is_last);
+  const pid_t id = jobs_.streams.launch(command, prepare, is_last);
   prepared.writer = Descriptor();
   for (char byte = 0; ::read(prepared.reader.get(), &byte, 1) < 0 && errno == EINTR;) continue;
   constexpr long options = PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEEXEC |
@@ -150,38 +140,38 @@ void Supervisor::start_command(Command command, const std::vector<std::string>& 
     kill(id, SIGKILL);
     waitpid(id, nullptr, 0);
     Step last;
-    if (is_last) streams_.drain(last);
+    if (is_last) jobs_.streams.drain(last);
     throw std::system_error(error, std::generic_category(),
                             last.errors.empty() ? "ptrace is refused" : last.errors);
   }
-  Thread& first = add_thread(id, id, 0);
+  Thread& first = jobs_.lifecycle.add_thread(id, id, 0);
   first.group->command = arguments.front().substr(arguments.front().rfind('/') + 1);
-  first.group->vdso = reinterpret_cast<Address>(vdso_.start());
+  first.group->vdso = reinterpret_cast<Address>(jobs_.vdso.start());
   first.interrupt();
-  await_stop(first);
+  jobs_.execution.await_stop(first);
   if (::write(traced.writer.get(), "", 1) != 1) throw_errno("cannot release a new process");
 }
 
-void Supervisor::install_filter() const {
+void Starter::install_filter() const {
   constexpr unsigned trace = SECCOMP_RET_TRACE, allow = SECCOMP_RET_ALLOW;
   constexpr unsigned first_call_after_linux_6_1 = 451, read_auxiliary_vector = 0x41555856;
   CallFilter filter;
   // Go's scheduler looks for events with these arguments, and reads the clock between two looks.
-  if (is_server_) filter.add(SYS_epoll_pwait, allow, {{2, 128}, {3, 0}});
-  for (const Installed& installed : extensions_) {
+  if (jobs_.is_server) filter.add(SYS_epoll_pwait, allow, {{2, 128}, {3, 0}});
+  for (const auto& installed : jobs_.extensions.installed()) {
     for (const long number : installed.extension->calls())
       if (number != SYS_mmap) filter.add(number, trace);
     if (!installed.calls[SYS_mmap]) continue;
     filter.add(SYS_mmap, allow, {{3, MAP_ANONYMOUS, BPF_JSET}});
     filter.add(SYS_mmap, trace, {{2, PROT_WRITE, BPF_JSET}, {3, MAP_SHARED, BPF_JSET}});
   }
-  for (const auto& [number, handler] : handlers()) filter.add(number, trace);
+  for (const auto& [number, handler] : Supervisor::handlers()) filter.add(number, trace);
   for (const int operation : {F_GETLK, F_SETLKW, F_OFD_SETLKW, F_SETOWN, F_GETOWN_EX})
     filter.add(SYS_fcntl, trace, {{1, static_cast<unsigned>(operation)}});
-  if (is_server_) filter.add(SYS_fcntl, trace, {{1, F_SETFL}});  // for offer_stream()
+  if (jobs_.is_server) filter.add(SYS_fcntl, trace, {{1, F_SETFL}});  // for offer_stream()
   filter.add(SYS_fcntl, allow);
   for (const auto& [number, handler] : rare_handlers()) filter.add(number, trace);
-  if (is_server_) {
+  if (jobs_.is_server) {
     for (const auto& [number, handler] : server_handlers()) filter.add(number, trace);
     filter.add(SYS_ioctl, trace, {{1, FIONBIO}});
     filter.add_from(first_call_after_linux_6_1, SECCOMP_RET_ERRNO | ENOSYS);
@@ -194,7 +184,7 @@ void Supervisor::install_filter() const {
   for (const long number : {SYS_signalfd, SYS_signalfd4}) filter.add(number, trace);
   for (const long number : {SYS_close, SYS_close_range, SYS_dup2, SYS_dup3}) {
     const unsigned closed = number == SYS_dup2 || number == SYS_dup3 ? 1 : 0;
-    if (!is_server_) filter.add(number, allow, {{closed, STDERR_FILENO, BPF_JGT}});
+    if (!jobs_.is_server) filter.add(number, allow, {{closed, STDERR_FILENO, BPF_JGT}});
     filter.add(number, trace);
   }
   if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) != 0 || !filter.install()) _exit(EXIT_FAILURE);

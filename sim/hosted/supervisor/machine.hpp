@@ -1,0 +1,30 @@
+// The invented machine of a server.
+#pragma once
+#ifdef __x86_64__
+
+#include <utility>
+#include <vector>
+
+#include "sim/hosted/supervisor/program_state.hpp"
+
+namespace lockstep::sim::supervisor {
+
+class InventedMachine {
+ public:
+  explicit InventedMachine(Jobs& jobs) : jobs_(jobs) {}
+
+  static void add_machine_calls(CallTable& table);
+  static void add_unsupported_calls(CallTable& table);
+  void enter_machine() const;
+  void remove_ipc_objects() const;
+
+ private:
+  void create_ipc_object(Thread& thread);
+
+  Jobs& jobs_;
+  std::vector<std::pair<long, int>> ipc_objects_;  // the call that made each, and its id
+};
+
+}  // namespace lockstep::sim::supervisor
+
+#endif
