@@ -71,6 +71,27 @@ async function readNestedState(page) {
   assert.deepEqual(await page.evaluate("pairEntries(parseCollection('[a b c]'), parseCollection('[b c]'))"), [['0', 'a', ''], ['0', 'b', 'b'], ['1', 'c', 'c']]);
 }
 
+// Runs in the page. Draws a crowded lane at many scales, and returns the labels and those that overlap.
+function labelsOfCrowdedLane() {
+  const items = programs.lanes[0].flatMap((lane) => lane.items).sort((a, b) => a.from - b.from);
+  const [labels, overlaps] = [new Set(), []];
+  const context = document.createElement('canvas').getContext('2d');
+  for (let margin = 1e6; margin < 1e10; margin *= 1.3) {
+    const boxes = [];
+    context.fillText = (words, x) => {
+      const {width} = context.measureText(words);
+      const left = x - {left: 0, center: width / 2, right: width}[context.textAlign];
+      if (boxes.some((box) => left < box.right && left + width > box.left)) overlaps.push(words);
+      boxes.push({left, right: left + width});
+      labels.add(words);
+    };
+    Object.assign(view, {from: explained.moments[2].at - margin, to: explained.moments[2].at + margin});
+    drawAll();
+    drawLane(context, {items, name: 'disk'}, 0);
+  }
+  return {labels: labels.size, overlaps};
+}
+
 async function readProgram(page) {
   assert.equal(await page.evaluate('momentsShown().length'), 5);
   assert.deepEqual(await page.evaluate('programs.lanes.map((own) => own.map(({name}) => name))'), [['disk', 'log'], ['TCP']]);
@@ -87,6 +108,10 @@ async function readProgram(page) {
   assert.equal(await page.locator('#events b').count(), 0);
   await page.fill('#event-search', 'long');
   assert.ok((await page.locator('#events td.wide:has(details)').first().innerText()).length < 210);
+
+  const crowded = await page.evaluate(labelsOfCrowdedLane);
+  assert.ok(crowded.labels > 5);
+  assert.deepEqual(crowded.overlaps, []);
 
   assert.equal(await page.evaluate('view.all(), drawAll(), shown.messages'), 0);
   await page.click('#kinds button:text-is("all")');

@@ -65,29 +65,43 @@ function laneLabel(item) {
   return itemWords(item).slice(0, 300).replace(/^.{0,40}?\d\d:\d\d:\d\d\S* /, '');
 }
 
+// Mishaps get their labels first. Any other label ends before the next item or label.
 function drawLane(context, {items, name}, y) {
   const some = items.filter(({from, to}) => to >= view.from && from <= view.to);
-  context.textAlign = 'left';
-  some.forEach((item, i) => {
-    const [left, right] = [Math.max(layout.x(item.from), layout.gutter - 2), Math.min(layout.x(item.to), layout.width + 9)];
+  const extent = (item) => [Math.max(layout.x(item.from), layout.gutter - 2), Math.min(layout.x(item.to), layout.width + 9)];
+  for (const item of some) {
+    const [left, right] = extent(item);
     context.fillStyle = itemColour(item);
     context.globalAlpha = item.kind === 'connection' ? 0.3 : 0.6;
     context.fillRect(left, y - 3, right - left, 6);
     context.globalAlpha = 1;
     context.fillRect(left, y - 5, 1.3, 10);
-    if (item.kind === 'connection' && name !== 'TCP') return;
-    const start = item.kind === 'log' || item.kind === 'connection' ? left : right;
-    const room = (some[i + 1] ? layout.x(some[i + 1].from) : layout.width) - start - 12;
-    if (room < (item.kind === 'connection' ? 20 : 90) || (isMishap(item) && item.kind !== 'connection' && item.kind !== 'sync')) return;
-    if (!item.ending) haloed(context, clipped(context, laneLabel(item), room), start + 5, y, theme.muted);
-  });
-  const taken = [];
-  for (const item of some.filter(isMishap)) {
-    const x = layout.x(item.to);
-    context.textAlign = 'center';
-    haloed(context, '✕', x, y, theme.bad);
-    if (!item.ending) placeLabel(context, taken, ' ' + itemWords(item), x + 3, [y], theme.bad);
   }
+  const mishaps = some.filter(isMishap);
+  const taken = [];
+  context.textAlign = 'center';
+  for (const x of mishaps.map((item) => layout.x(item.to))) {
+    if (taken.some((box) => x - 5 < box.right && x + 5 > box.left)) continue;
+    taken.push({left: x - 5, right: x + 5, y});
+    haloed(context, '✕', x, y, theme.bad);
+  }
+  for (const item of mishaps.filter(({ending}) => !ending)) {
+    const x = layout.x(item.to);
+    const before = taken.length;
+    placeLabel(context, taken, itemWords(item), x + 8, [y], theme.bad);
+    if (taken.length === before) placeLabel(context, taken, itemWords(item), x - 8, [y], theme.bad);
+  }
+  context.textAlign = 'left';
+  some.forEach((item, i) => {
+    if (isMishap(item) || (item.kind === 'connection' && name !== 'TCP')) return;
+    const start = extent(item)[item.kind === 'log' || item.kind === 'connection' ? 0 : 1] + 5;
+    const next = some[i + 1] ? layout.x(some[i + 1].from) : layout.width;
+    const least = item.kind === 'connection' ? 20 : 90;
+    if (next - start - 7 < least) return;
+    const room = taken.reduce((end, box) => (box.left > start ? Math.min(end, box.left) : end), next) - start - 7;
+    const words = room < least ? '' : clipped(context, laneLabel(item), room);
+    if (words && reserve(taken, start, context.measureText(words).width, y)) haloed(context, words, start, y, theme.muted);
+  });
 }
 
 function drawPrograms(context) {
