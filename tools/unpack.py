@@ -69,6 +69,15 @@ def repair_links(root: Path) -> None:
         link.symlink_to(os.path.relpath(program, link.parent))
 
 
+def compile_modules(root: Path) -> None:
+    """Writes the bytecode that an installation would. Without it, each start of a server compiles its modules."""
+    modules, python = root / "usr/lib/python3/dist-packages", Path("/usr/bin/python3")
+    if not (modules.is_dir() and python.exists()):
+        return
+    if subprocess.run([python, "-m", "compileall", "-qq", modules], stdin=subprocess.DEVNULL).returncode != 0:
+        print("some Python modules could not be compiled in advance, so they will start more slowly", flush=True)
+
+
 def unpack_debian(package: str, folder: Path, scratch: Path) -> None:
     if not (shutil.which("apt-get") and shutil.which("dpkg-deb")):
         raise Failed("this system does not use Debian's packages")
@@ -80,6 +89,7 @@ def unpack_debian(package: str, folder: Path, scratch: Path) -> None:
     for archive in sorted(scratch.glob("*.deb")):
         call("dpkg-deb", "--extract", archive, "root", cwd=scratch)
     repair_links(scratch / "root")
+    compile_modules(scratch / "root")
     (scratch / "root").rename(folder)
 
 
