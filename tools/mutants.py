@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Planted bugs against the default fuzzer: each patch of property_tests/mutants is applied to a
 scratch copy of the sources, built, attacked, and the first finding is shrunk. Called by
-`./lockstep mutants`; docs/how-to/fuzz.md says what a patch is and how to read the table.
+`./lockstep mutants`; docs/how-to/work_on_the_fuzzer.md says what a patch is and how to read the table.
 `./lockstep mutants examples` measures the bugs of the Python examples instead.
 
 Exit codes: 0 every mutant was killed in every campaign, 1 one lives, does not apply or does not
