@@ -2,6 +2,7 @@
 #include <charconv>
 #include <sstream>
 
+#include "sim/scenario/crash_points.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/program_files.hpp"
 #include "sim/scenario/suggest.hpp"
@@ -48,6 +49,18 @@ static bool translate_event_of_programs(const std::string& text, std::vector<std
   return !kind.empty();
 }
 
+// Each such trigger counts from its own start, so each gets a message of its own.
+static bool translate_crash_point(const Value& value, std::vector<std::string>& said,
+                                  Trigger& trigger) {
+  if (said.size() != 5 || said[1] != "reaches" || said[2] != "crash" || said[3] != "point")
+    return false;
+  const char* const end = said[4].data() + said[4].size();
+  if (std::from_chars(said[4].data(), end, trigger.index).ptr != end || trigger.index == 0)
+    value.fail(in_quotes(said[4]) + " is not the number of a crash point; write 1 or more");
+  said = {said[0], "sends", std::string(crash_point_prefix) + value.path()};
+  return true;
+}
+
 Trigger read_trigger(const Value& value, const ParseContext& context) {
   using enum Trigger::Kind;
   const std::vector<std::string> verbs{"becomes", "sends", "receives", "commits", "starts"};
@@ -55,13 +68,15 @@ Trigger read_trigger(const Value& value, const ParseContext& context) {
   trigger.text = value.string();
   std::vector<std::string> said = words_of(trigger.text);
   const bool has_programs = runs_programs(context.format);
-  const bool is_of_programs = has_programs && translate_event_of_programs(trigger.text, said);
+  const bool is_of_programs = has_programs && (translate_event_of_programs(trigger.text, said) ||
+                                               translate_crash_point(value, said, trigger));
   const auto verb = said.size() < 2 ? verbs.end() : std::find(verbs.begin(), verbs.end(), said[1]);
   if (verb == verbs.end() || said.size() != (*verb == "starts" ? 2U : 3U))
     value.fail(in_quotes(trigger.text) +
                " is not an event; write a node, a role or 'any', then 'becomes ROLE', 'sends "
                "MESSAGE', 'receives MESSAGE', " +
-               (has_programs ? "'syncs', 'synced', 'replies', 'logs TEXT'" : "'commits INDEX'") +
+               (has_programs ? "'syncs', 'synced', 'replies', 'logs TEXT', 'reaches crash point N'"
+                             : "'commits INDEX'") +
                " or 'starts'");
   trigger.kind = static_cast<Trigger::Kind>(verb - verbs.begin());
   trigger.word = said.back();

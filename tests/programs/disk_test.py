@@ -65,8 +65,9 @@ def faults(disk):
     faults = [{"at": f"{second} s", "for": "700 ms", **fault} for second, fault in enumerate(lasting, 1)]
     lines = disk.run(["times"], faults, {"bandwidth": "400 kbps"}, "6 s")
     lines = [re.sub(r"stalled [56]\d\d", "stalled about 600", line) for line in lines]  # less Python's start
-    disk.checks.equal(lines[1:], ["usual 30 10", "slow 300", "stalled about 600", "failing EIO",
-                                  "full ENOSPC ENOSPC ENOSPC 0 0", "healed 0 10"], "syncs take time, and faults act")
+    disk.checks.equal(lines[7], "found a:1001", "the final phase restarts a server whose sync has failed")
+    disk.checks.equal(lines[1:7], ["usual 30 10", "slow 300", "stalled about 600", "failing EIO",
+                                   "full ENOSPC ENOSPC ENOSPC 0 0", "healed 0 10"], "syncs take time, and faults act")
 
 
 def places(disk):

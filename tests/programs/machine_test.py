@@ -96,15 +96,17 @@ class Cases:
         self.checks.equal(lines, ["-1"], "an unsupported call fails", answer)
         for text in ("calls io_setup", "opens a folder of /proc"):
             self.checks.that(text in answer.out, f"the verdict says '{text}'", answer.out)
-        answer, lines = self.run(command=python("""
-            import _thread
-            done = []
-            _thread.start_new_thread(lambda: done.append(time.sleep(0.001)), ())
-            while not done:
-                pass
-            print("done")
-        """))
-        self.checks.that(lines == ["done"] and "preempted in real time" in answer.out, "spinning is reported", answer)
+        for body, is_reported in (("pass", False), ("count += 1", True)):
+            answer, lines = self.run(command=python(f"""
+                import _thread
+                done, count = [], 0
+                _thread.start_new_thread(lambda: done.append(time.sleep(0.001)), ())
+                while not done:
+                    {body}
+                print("done")
+            """))
+            self.checks.equal((lines, "preempted in real time" in answer.out), (["done"], is_reported),
+                              "spinning is reported if its rounds differ", answer)
 
 
 def main():

@@ -217,16 +217,17 @@ def commands(cases):
     cases.that("could execute a program" in answer.out + answer.err, "a bundle's programs are not run", answer)
 
 
-def main():
-    program = program_from_arguments("run_test.py PROGRAM [GROUP…]")
+def run_groups(script, *groups):
+    program = program_from_arguments(f"{script} PROGRAM [GROUP…]")
     with tempfile.TemporaryDirectory() as folder:
         cases = Cases(program, pathlib.Path(folder))
         subprocess.run(["cc", "-o", cases.folder / "store", HERE / "run_store.c"], check=True)
-        for group in (process_faults, network_faults, disk_faults, triggers, exits, keys, own_verb, commands):
+        for group in groups:
             if group.__name__ in (sys.argv[2:] or [group.__name__]):
                 group(cases)
     return cases.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(run_groups("run_test.py", process_faults, network_faults, disk_faults, triggers, exits, keys, own_verb,
+                        commands))

@@ -32,7 +32,7 @@ KNOWN = {
         ("sim/program/run/load_simgrid.cpp", "module"),
         *(("sim/world/fabric/simgrid_platform.cpp", name) for name in ("arguments", "instance", "pointers", "count"))],
     "is a cache that affects no result": [
-        ("sim/hosted/definition.cpp", "kept_texts"),
+        ("sim/hosted/definition.cpp", "kept_texts"), ("sim/hosted/programs/start_up.cpp", "kept"),
         ("sim/scenario/topology/reading.cpp", "kept"), ("sim/real/ed25519.cpp", "valid_signatures"),
         ("sim/real/ed25519.cpp", "public_keys"), ("sim/hosted/programs/sockets/readiness.cpp", "events")],
     "only takes a copy of a result out of a run, for as long as its owner on the stack exists": [

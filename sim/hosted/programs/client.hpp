@@ -45,7 +45,7 @@ class Client {
   virtual ~Client() = default;
 
   // The operation's `id` is its place in the history, from 1. advance() follows at once.
-  virtual void invoke(Instant now, const HistoryOperation& operation, bool is_final) = 0;
+  virtual void invoke(Instant now, const HistoryOperation& operation) = 0;
   // Follows every event, first when the servers are ready. Appends the operations that have ended,
   // with `outcome`, `found`, `swapped`, `reason` and `parts` filled in. Every operation must end,
   // if only by a timeout. Returns the time of the next call if nothing happens before.
@@ -60,17 +60,26 @@ class Clients {
   // The host outlives the client.
   [[nodiscard]] virtual std::unique_ptr<Client> make(NodeId id, ClientHost& host,
                                                      std::uint64_t seed) = 0;
-  // The final reads that are still needed. This is called after the faults have ended, whenever no
-  // operation is open. The run ends when the result is empty, which it also is once an operation
-  // has kept failing for `recovery_timeout`. Operation::at is ignored.
-  [[nodiscard]] virtual std::vector<Operation> final_operations(
+  // The keys that the workload may use. Empty unless it has standard operations and the client
+  // reads.
+  [[nodiscard]] virtual std::vector<std::string> keys() const = 0;
+  // The writes that explain what a read found before the workload.
+  [[nodiscard]] virtual std::vector<Operation> writes_behind(
+      const HistoryOperation& read) const = 0;
+
+  // The next operation after the end of the faults, to be begun at once. This is called whenever
+  // no operation is open. There is none at the end, which is also when an operation has kept
+  // failing for `recovery_timeout`. Operation::at is ignored.
+  [[nodiscard]] virtual std::optional<Operation> final_operation(
       const std::vector<HistoryOperation>& history) = 0;
-  // Checks the history, of which the final operations start at `first_final`. Fills in
-  // `outcome.checks` for each of client_rules(), and may make the verdict undecided. No fault was
-  // in effect from `healthy_since` on.
-  virtual void judge(const std::vector<HistoryOperation>& history, std::size_t first_final,
-                     Instant healthy_since, Instant now, const RunOptions& options,
-                     std::vector<Violation>& violations, Outcome& outcome) = 0;
+  // After the last final operation. Another round can follow only if this is true.
+  [[nodiscard]] virtual bool has_recovered(const std::vector<HistoryOperation>& history) const = 0;
+  virtual void begin_round() = 0;
+  // Checks the history. Fills in `outcome.checks` for each of client_rules(), and may make the
+  // verdict undecided. No fault was in effect from `healthy_since` on.
+  virtual void judge(const std::vector<HistoryOperation>& history, Instant healthy_since,
+                     Instant now, const RunOptions& options, std::vector<Violation>& violations,
+                     Outcome& outcome) = 0;
 };
 
 // For ProtocolFormat::operations and ProtocolFormat::rules.
@@ -80,6 +89,7 @@ class Clients {
 // Reads and finishes `config.client`. Throws ScenarioError.
 [[nodiscard]] std::shared_ptr<const ClientSettings> read_client_settings(Reader& client,
                                                                          std::uint32_t nodes);
+[[nodiscard]] bool reads_first_contents(const ClientSettings& client);
 // Null for a built-in client.
 [[nodiscard]] const Program* program_of(const ClientSettings& client);
 // Refuses a workload that the client cannot serve, or adjusts its defaults. Throws ScenarioError.

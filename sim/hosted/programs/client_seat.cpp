@@ -7,23 +7,27 @@
 
 namespace lockstep::sim::programs {
 
-ClientSeat::ClientSeat(const Site& site, NodeId id, Clients& clients)
-    : site_(site),
-      id_(id),
-      clients_(clients),
-      computer_(site, id, program_of(*site.settings.client)) {}
+ClientSeat::ClientSeat(const Site& site, NodeId id)
+    : site_(site), id_(id), computer_(site, id, program_of(*site.settings.client)) {}
 
-void ClientSeat::step(const Event<ClientAlphabet>& event, std::size_t first_final,
-                      Effects<ClientAlphabet>& effects) {
+void ClientSeat::begin_phase(Clients& clients) {
+  next_clients_ = &clients;
+  computer_.forget_timer();
+}
+
+void ClientSeat::step(const Event<ClientAlphabet>& event, Effects<ClientAlphabet>& effects) {
   RunState& state = site_.run;
-  computer_.begin_step(state.now);
-  if (!client_) client_ = clients_.make(id_, *this, state.seed_for(Purpose::client, id_.value()));
+  computer_.begin_step(site_.machine_time());
+  if (Clients* const clients = std::exchange(next_clients_, nullptr)) {
+    computer_.stop();
+    client_ = clients->make(id_, *this, state.seed_for(Purpose::client, id_.value()));
+  }
   if (const auto* received = std::get_if<Received<Message>>(&event))
     computer_.deliver(received->from, received->message);
   if (const auto* asked = std::get_if<Requested<Nothing>>(&event)) {
     const HistoryOperation& operation = state.load.operation(asked->id.value());
     site_.recorder.invoked(operation);
-    client_->invoke(state.now, operation, asked->id.value() >= first_final);
+    client_->invoke(state.now, operation);
   }
   std::vector<HistoryOperation> ended;
   const std::optional<Instant> due = client_->advance(state.now, ended);
@@ -35,8 +39,10 @@ void ClientSeat::step(const Event<ClientAlphabet>& event, std::size_t first_fina
     state.load.operation(place) = std::move(operation);
     effects.emplace_back(Answer<Nothing>{RequestId(place), {}});
   }
-  if (const auto time = computer_.new_timer(due))
-    effects.emplace_back(SetTimer<MachineTimer>{MachineTimer::wake, TimerEpoch(), *time});
+  if (const auto time =
+          computer_.new_timer(due ? std::optional(*due + site_.origin) : std::nullopt))
+    effects.emplace_back(
+        SetTimer<MachineTimer>{MachineTimer::wake, TimerEpoch(), *time - site_.origin});
 }
 
 void ClientSeat::start(const Program& /*program*/) {
@@ -44,6 +50,8 @@ void ClientSeat::start(const Program& /*program*/) {
   computer_.start(computer_.launch().commands);
 }
 
-std::string ClientSeat::telling_line() const { return computer_.log().telling_line(site_.run.now); }
+std::string ClientSeat::telling_line() const {
+  return computer_.log().telling_line(site_.machine_time());
+}
 
 }  // namespace lockstep::sim::programs

@@ -12,11 +12,11 @@ namespace lockstep::sim::programs {
 
 class ClientSeat final : private ClientHost {
  public:
-  ClientSeat(const Site& site, NodeId id, Clients& clients);
+  ClientSeat(const Site& site, NodeId id);
 
-  // The operations of the history from `first_final` on are final ones.
-  void step(const Event<ClientAlphabet>& event, std::size_t first_final,
-            Effects<ClientAlphabet>& effects);
+  // The next step replaces the client with one of these, which outlive the seat.
+  void begin_phase(Clients& clients);
+  void step(const Event<ClientAlphabet>& event, Effects<ClientAlphabet>& effects);
 
  private:
   Transport& transport() override { return computer_.transport(); }
@@ -27,7 +27,7 @@ class ClientSeat final : private ClientHost {
 
   const Site& site_;
   NodeId id_;
-  Clients& clients_;
+  Clients* next_clients_ = nullptr;
   Computer computer_;
   std::unique_ptr<Client> client_;  // from the first step on
 };

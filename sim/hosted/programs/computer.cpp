@@ -13,10 +13,18 @@
 namespace lockstep::sim::programs {
 namespace {
 
-// All machines of a run start with the same date in 2026.
-Duration epoch_of(const RunState& run) {
-  constexpr Duration start_of_2026 = seconds(1'767'225'600), one_year = seconds(365 * 86'400);
-  return Random(run.seed_for(Purpose::machine)).between(start_of_2026, start_of_2026 + one_year);
+// All machines of a run start with the same date in 2026. A preparation has one date for all seeds,
+// and what it has made, such as a certificate, must still be valid in the run.
+Duration epoch_of(const Site& site) {
+  constexpr Duration start_of_2026 = seconds(1'767'225'600), one_year = seconds(365 * 86'400),
+                     hour = seconds(3600);
+  if (site.phase == Phase::preparation) return start_of_2026;
+  const auto prepares = [](const NodeSettings& node) { return !node.program.prepare.empty(); };
+  const bool follows =
+      site.settings.has_start_up && std::ranges::any_of(site.settings.nodes, prepares);
+  return Random(site.run.seed_for(Purpose::machine))
+      .between(start_of_2026 + (follows ? hour : Duration()),
+               start_of_2026 + (follows ? hour * 2 : one_year));
 }
 
 ProgramEvent event_of(NodeId node, const ConnectionEvent& event) {
@@ -39,19 +47,25 @@ ProgramEvent event_of(NodeId node, const ConnectionEvent& event) {
 
 }  // namespace
 
+Instant Site::machine_time() const { return run.now + origin; }
+
 Computer::Computer(const Site& site, NodeId id, const Program* program)
     : site_(site),
       id_(id),
       settings_(is_client(id) ? NodeSettings() : site.settings.node(id)),
       has_program_(program != nullptr),
       disk_random_(site.run.seed_for(Purpose::disk, id.value())),
-      epoch_(epoch_of(site.run)) {
+      epoch_(epoch_of(site)) {
   if (!has_program_) return;
   launch_ = launch_of(site.scenario, site.settings, id, *program);
-  facts_.name = display_name(id);
+  facts_.name = settings_.host_names.empty() ? display_name(id) : settings_.host_names.front();
   facts_.stays_root = settings_.root;
-  for (const auto& [host, address] : site.settings.addresses)
+  for (const auto& [host, address] : site.settings.addresses) {
+    for (const std::string& name :
+         is_client(host) ? std::vector<std::string>() : site.settings.node(host).host_names)
+      facts_.hosts.push_back({name, address});
     facts_.hosts.push_back({display_name(host), address});
+  }
   DiskSettings disk{.files = std::move(launch_.files), .epoch = epoch_};
   if (is_client(id)) {
     disk_ = make_disk(std::move(disk));
@@ -67,14 +81,17 @@ void Computer::make_node_disk(DiskSettings settings) {
   const Latency usual =
       own != scenario.servers.end() && own->second.disk ? *own->second.disk : scenario.disk.latency;
   settings.latency = [this, node, usual] {
+    if (site_.phase != Phase::test) return Duration();
     const auto& slow = site_.simulator.disk_faults(node).latency;
     return slow ? *slow : draw_latency(usual, disk_random_);
   };
-  settings.transfer = [bandwidth = disk_bandwidth(scenario, node)](std::uint64_t bytes) {
-    return transmission_time(bytes, bandwidth);
+  settings.transfer = [this, bandwidth = disk_bandwidth(scenario, node)](std::uint64_t bytes) {
+    return site_.phase == Phase::test ? transmission_time(bytes, bandwidth) : Duration();
   };
   settings.lies = scenario.disk.lies;
   settings.strict_names = settings_.strict_names;
+  settings.seed = site_.run.seed_for(Purpose::disk_faults, id_.value());
+  settings.stops_at_crash_point = [this] { return site_.recorder.reaches_crash_point(id_); };
   disk_ = make_disk(std::move(settings));
 }
 
@@ -103,7 +120,7 @@ void Computer::deliver(NodeId from, const Message& message) {
 
 std::vector<std::pair<NodeId, Message>> Computer::take_packets() {
   if (disk_) record_disk_events();
-  const std::int64_t second = site_.run.now.ns() / seconds(1).ns();
+  const std::int64_t second = site_.machine_time().ns() / seconds(1).ns();
   if (second != traffic_second_) {
     earlier_traffic_ = second == traffic_second_ + 1 ? traffic_ : 0;
     traffic_ = 0;
@@ -112,17 +129,21 @@ std::vector<std::pair<NodeId, Message>> Computer::take_packets() {
   std::vector<std::pair<NodeId, Message>> messages;
   for (OutgoingPacket& out : with_network([](auto& network) { return network.take_packets(); })) {
     if (is_client(id_) && is_client(out.to)) continue;  // the simulator has no such link
+    has_used_network_ = true;
     if (!is_client(out.to) && !out.is_repeated && !out.packet.bytes.empty()) ++traffic_;
     messages.emplace_back(out.to,
                           site_.recorder.sent(id_, out.to, std::move(out.packet), out.is_repeated));
   }
   for (const auto& event : with_network([](auto& network) { return network.take_events(); }))
     site_.recorder.happened(event_of(id_, event));
+  for (const std::string& name :
+       with_network([](auto& network) { return network.take_unknown_names(); }))
+    site_.recorder.unknown_name(id_, name);
   return messages;
 }
 
 std::uint64_t Computer::recent_traffic() const {
-  const std::int64_t age = site_.run.now.ns() / seconds(1).ns() - traffic_second_;
+  const std::int64_t age = site_.machine_time().ns() / seconds(1).ns() - traffic_second_;
   return age == 0 ? traffic_ + earlier_traffic_ : age == 1 ? traffic_ : 0;
 }
 
@@ -149,9 +170,15 @@ void Computer::start(const std::vector<Arguments>& commands, bool is_preparation
                                                {seed, epoch_, relay_.get(), disk_.get(), &facts_});
   program_wakes_ = clock_;
   log_ = {};
-  has_logged_ready_ = has_met_disk_error_ = false;
+  has_logged_ready_ = has_met_disk_error_ = has_met_failed_sync_ = false;
   for (const Arguments& words : commands)
     record(ProgramEvent::Kind::started, fmt::format("{}", fmt::join(words, " ")));
+}
+
+void Computer::start_guest(const Arguments& words) {
+  process_->start_guest(words);
+  program_wakes_ = clock_;
+  record(ProgramEvent::Kind::started, fmt::format("{}", fmt::join(words, " ")));
 }
 
 void Computer::stop() {
@@ -166,12 +193,14 @@ supervisor::Step Computer::run(std::string_view input) {
   if (!process_ || (!is_due && input.empty() && !relay_->is_woken() && !disk_->is_woken()))
     return {};
   if (!is_client(id_)) apply_disk_faults();
+  disk_->write_back(clock_);
   supervisor::Step step = process_->step(clock_, input);
+  site_.recorder.count_calls(step.calls);
   program_wakes_ = step.wake;
   record_disk_events();
   if (!is_client(id_))
-    record_lines(log_.add(site_.run.now, ProgramLog::Stream::output, step.output));
-  record_lines(log_.add(site_.run.now, ProgramLog::Stream::errors, step.errors));
+    record_lines(log_.add(site_.machine_time(), ProgramLog::Stream::output, step.output));
+  record_lines(log_.add(site_.machine_time(), ProgramLog::Stream::errors, step.errors));
   for (const std::string& predicate : step.unmodelled) site_.recorder.unmodelled(id_, predicate);
   if (!step.repeatable && step.unmodelled.empty())
     site_.recorder.unmodelled(id_,
@@ -207,6 +236,7 @@ void Computer::record_disk_events() {
       case DiskEvent::Kind::sync_ended: record(Kind::sync_ended, {}, event.sync); break;
       case DiskEvent::Kind::sync_failed:
         record(Kind::sync_ended, "input/output error", event.sync);
+        has_met_failed_sync_ = true;
         site_.run.witnesses.insert("sync_failed");
         site_.simulator.disk_faults(id_.value() - 1).fails = is_sync_doomed_ = false;
         has_met_disk_error_ = true;
@@ -229,14 +259,17 @@ bool Computer::power_failure(Instant clock, bool torn) {
   is_sync_doomed_ = false;
   finish_log();
   record_disk_events();
-  Random random(site_.run.seed_for(Purpose::disk_faults, id_.value(), boots_));
+  // The runs for the crash points of a workload all have one seed.
+  Random random(site_.run.seed_for(Purpose::disk_faults, id_.value(), boots_) +
+                site_.recorder.latest_awaited_point());
   const std::vector<LostChanges> lost = disk_->power_failure(clock, torn ? &random : nullptr);
   for (const LostChanges& changes : lost) {
-    site_.recorder.happened({.at = {},
-                             .node = id_,
-                             .kind = ProgramEvent::Kind::lost,
-                             .since = site_.run.now + (std::min(changes.since, clock) - clock),
-                             .text = changes.path + ": " + changes.what});
+    site_.recorder.happened(
+        {.at = {},
+         .node = id_,
+         .kind = ProgramEvent::Kind::lost,
+         .since = std::max(site_.run.now + (std::min(changes.since, clock) - clock), Instant()),
+         .text = changes.path + ": " + changes.what});
   }
   return !lost.empty();
 }
@@ -246,7 +279,7 @@ void Computer::jump_wall_clock(Duration by) {
   program_wakes_ = clock_;
 }
 
-void Computer::finish_log() { record_lines(log_.finish(site_.run.now)); }
+void Computer::finish_log() { record_lines(log_.finish(site_.machine_time())); }
 
 void Computer::record_lines(std::vector<std::string> lines) {
   for (std::string& line : lines) {

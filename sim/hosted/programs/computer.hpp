@@ -22,6 +22,9 @@
 
 namespace lockstep::sim::programs {
 
+// Each phase is a simulation of its own.
+enum class Phase : std::uint8_t { preparation, start_up, test };
+
 // What all machines of a run share.
 struct Site {
   const Scenario& scenario;
@@ -30,6 +33,10 @@ struct Site {
   Recorder& recorder;
   Simulator& simulator;
   RunState& run;
+  Phase phase;
+  Duration origin;  // the machines' time at time 0 of `run`
+
+  [[nodiscard]] Instant machine_time() const;
 };
 
 [[nodiscard]] inline bool has_succeeded(const supervisor::Step& step) {
@@ -50,6 +57,7 @@ class Computer {
 
   // The success of a preparation is no exit for the trace. REQUIRES: no program is running.
   void start(const std::vector<Arguments>& commands, bool is_preparation = false);
+  void start_guest(const Arguments& words);  // REQUIRES: a program is running.
   void stop();
   // Runs the program if anything is due, and stops it if it has ended. Logs a node's stdout too.
   supervisor::Step run(std::string_view input);
@@ -57,6 +65,8 @@ class Computer {
   bool power_failure(Instant clock, bool torn);  // true if writes were lost
   void finish_log();
   void wipe() { disk_->wipe(); }
+  [[nodiscard]] ProgramDisk& disk() { return *disk_; }
+  void forget_timer() { timer_.reset(); }  // for a new phase
   void make_durable() { disk_->make_durable(); }
   void stall_disk(Instant clock, bool stalls) { disk_->set_stalled(clock, stalls); }
   void jump_wall_clock(Duration by);
@@ -71,6 +81,8 @@ class Computer {
   [[nodiscard]] bool has_logged_ready() const { return has_logged_ready_; }
   // Whether a call has failed because of the disk, or the node's disk is full or stalled now.
   [[nodiscard]] bool has_disk_trouble() const;
+  [[nodiscard]] bool has_met_failed_sync() const { return has_met_failed_sync_; }
+  [[nodiscard]] bool has_used_network() const { return has_used_network_; }  // ever
   // The packets with new data for other nodes in the last one to two seconds.
   [[nodiscard]] std::uint64_t recent_traffic() const;
 
@@ -102,6 +114,7 @@ class Computer {
 
   ProgramLog log_;
   bool is_preparation_ = false, has_logged_ready_ = false, has_met_disk_error_ = false;
+  bool has_met_failed_sync_ = false, has_used_network_ = false;
   bool is_sync_doomed_ = false;  // the disk knows of the fault `fail_sync`
   std::int64_t traffic_second_ = 0;
   std::uint64_t traffic_ = 0, earlier_traffic_ = 0;  // in that second, and in the one before

@@ -17,6 +17,7 @@
 #include "sim/base/process/child.hpp"
 #include "sim/base/process/heartbeat.hpp"
 #include "sim/hosted/programs/client.hpp"
+#include "sim/hosted/programs/imports.hpp"
 #include "sim/hosted/programs/placeholders.hpp"
 #include "sim/scenario/program_files.hpp"
 
@@ -67,26 +68,9 @@ bool is_executable_file(const fs::path& path) {
 }
 
 bool is_script_name(const fs::path& word) {
-  static const std::set<fs::path> endings{".py", ".js",  ".mjs", ".cjs", ".rb",
-                                          ".pl", ".lua", ".php", ".sh",  ".jar"};
+  static const std::set<fs::path> endings{".py",  ".js",  ".mjs", ".cjs", ".rb", ".pl",
+                                          ".lua", ".php", ".sh",  ".jar", ".ts"};
   return word.is_relative() && endings.contains(word.extension());
-}
-
-// The names of the modules and packages that a Python file imports, without their submodules.
-std::vector<std::string> imported_modules(const std::string& source) {
-  std::vector<std::string> names;
-  std::istringstream lines(source);
-  for (std::string line; std::getline(lines, line);) {
-    std::replace(line.begin(), line.end(), ',', ' ');
-    std::istringstream words(line.substr(0, line.find_first_of("#;")));
-    std::string first, word;
-    if (!(words >> first) || (first != "import" && first != "from")) continue;
-    while (words >> word && word != "import") names.push_back(word.substr(0, word.find('.')));
-  }
-  std::erase_if(names, [](const std::string& name) {
-    return name.empty() || name.find('/') != std::string::npos;
-  });
-  return names;
 }
 
 // Collects the files of one machine, and finds its programs.
@@ -103,6 +87,7 @@ class Launcher {
     for (const auto& [name, text] : program.environment) environment_[name] = expanded(text);
     for (const CommandLine& line : program.commands) launch_.commands.push_back(words_of(line));
     for (const CommandLine& line : program.prepare) launch_.prepare.push_back(words_of(line));
+    for (const CommandLine& line : program.once) launch_.once.push_back(words_of(line));
   }
 
   [[nodiscard]] const std::vector<NamedFile>& inputs() const { return inputs_; }
@@ -113,13 +98,14 @@ class Launcher {
     extend_search_path("LD_LIBRARY_PATH",
                        {"usr/lib/x86_64-linux-gnu", "lib/x86_64-linux-gnu", "usr/lib"});
     extend_search_path("PYTHONPATH", {"usr/lib/python3/dist-packages"});
+    extend_search_path("NODE_PATH", {"usr/share/nodejs", "usr/lib/x86_64-linux-gnu/nodejs"});
     std::string& path = environment_["PATH"];
     std::error_code unknown;
     const fs::path own_folder = fs::read_symlink("/proc/self/exe", unknown).parent_path();
     const std::string searched =
         fmt::format("{}:{}:{}:{}", path, variable("PATH"), standard_path, own_folder.string());
     path += (path.empty() ? "" : ":") + std::string(standard_path);
-    for (auto* commands : {&launch_.commands, &launch_.prepare}) {
+    for (auto* commands : {&launch_.commands, &launch_.prepare, &launch_.once}) {
       for (Arguments& words : *commands) words.front() = find_program(words.front(), searched);
     }
     environment_.insert({{"HOME", node_folder},
@@ -215,22 +201,36 @@ class Launcher {
     }
   }
 
-  // With the Python modules that it imports from its own folder.
   void copy_program_file(const fs::path& written, const fs::path& name) {
+    is_script_name(name.filename()) ? copy_with_imports(written, name) : copy(written, name);
+  }
+
+  // The files of its project that it imports keep their places relative to it.
+  void copy_with_imports(const fs::path& written, const fs::path& name) {
+    const fs::path script = written.lexically_normal();
+    const auto moved = [](const fs::path& file, const fs::path& from, const fs::path& to) {
+      return (to.parent_path() / ("." / file).lexically_relative("." / from.parent_path()))
+          .lexically_normal();
+    };
     std::size_t next = launch_.files.size();
     copy(written, name);
-    if (name.extension() != ".py") return;
-    for (; next < launch_.files.size(); ++next) {
-      if (!launch_.files[next].path.ends_with(".py")) continue;
-      for (const std::string& module : imported_modules(launch_.files[next].contents)) {
-        const auto folder = beside(written.parent_path() / module);
-        const bool is_package = folder && is_plain_file(fs::path(*folder) / "__init__.py");
-        const std::string file = is_package ? module : module + ".py";
-        if (file_named(name.parent_path() / module / "__init__.py") == nullptr &&
-            beside(written.parent_path() / file))
-          copy(written.parent_path() / file, name.parent_path() / file);
+    for (std::set<fs::path> done; next < launch_.files.size(); ++next) {
+      const fs::path file = moved(launch_.files[next].path, name, script);
+      for (const fs::path& needed : imports_of(file, launch_.files[next].contents, script, find_)) {
+        const fs::path place = moved(needed, script, name);
+        if (!place.empty() && *place.begin() != ".." && done.insert(place).second)
+          copy(needed, place);
       }
     }
+  }
+
+  // For `python3 -m app` and `uvicorn app.main:server`.
+  void copy_python_module(const std::string& word, bool follows_m) {
+    const std::string name = word.substr(0, word.find(':'));
+    if ((!follows_m && name == word) || name.empty() || name[0] == '.' ||
+        name.find_first_of("/ =") != std::string::npos || name.size() > 200)
+      return;
+    if (const auto module = python_module("", name, find_)) copy_with_imports(*module, *module);
   }
 
   void refuse_files_in_files() const {
@@ -263,6 +263,7 @@ class Launcher {
     for (std::string& word : words) {
       copy_mentioned(word);
       const bool is_program = &word == &words.front();
+      if (!is_program) copy_python_module(word, *std::prev(&word) == "-m");
       if (fs::path(word).is_absolute() || (!is_program && !is_script_name(word))) continue;
       const auto source = beside(word);
       const bool has_slash = word.find('/') != std::string::npos;
@@ -333,6 +334,7 @@ class Launcher {
   NodeId self_;
   const std::vector<std::string>& packages_;
   Places places_;
+  const FindBeside find_ = [this](const fs::path& name) { return beside(name); };
   std::map<std::string, std::string> environment_;
   Launch launch_;
   std::map<std::string, std::size_t> places_of_files_;  // in launch_.files, by name

@@ -16,7 +16,7 @@ namespace lockstep::sim::programs {
 using Arguments = std::vector<std::string>;  // the first one is the program's path
 
 struct Launch {
-  std::vector<Arguments> commands, prepare;
+  std::vector<Arguments> commands, prepare, once;
   std::vector<std::string> environment;  // "NAME=VALUE"
   std::vector<InitialFile> files;
 };

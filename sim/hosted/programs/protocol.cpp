@@ -59,7 +59,7 @@ Outcome run_programs(const Scenario& scenario, Fabric& fabric, const RunOptions&
             "kernel.yama.ptrace_scope to at most 1, and let a container use ptrace");
   }
   raise_descriptor_limit();
-  return Testbed(scenario, options).run(fabric);
+  return run_testbed(scenario, fabric, options);
 }
 
 }  // namespace

@@ -7,8 +7,12 @@
 #include <utility>
 
 #include "core/base/overloaded.hpp"
+#include "core/text/one_line.hpp"
 #include "core/text/to_text.hpp"
 #include "sim/hosted/output_observer.hpp"
+#include "sim/hosted/phase_observer.hpp"
+#include "sim/scenario/crash_points.hpp"
+#include "sim/scenario/document.hpp"
 #include "sim/scenario/program_files.hpp"
 #include "sim/world/step/run_state.hpp"
 
@@ -61,11 +65,73 @@ const Packet* packet_in(const Message& message) {
 }
 
 Recorder::Recorder(const Scenario& scenario, const RunOptions& options)
-    : options_(options), observer_(hosted::find_output_observer(options.observers)) {
+    : options_(options),
+      observer_(hosted::find_output_observer(options.observers)),
+      limit_(Instant() + scenario.duration) {
+  for (hosted::StepObserver* const one : options.observers) {
+    if (auto* const found = dynamic_cast<hosted::PhaseObserver*>(one)) phases_ = found;
+  }
   for (const Fault& fault : scenario.faults) {
     if (fault.trigger.word.starts_with(log_trigger_prefix))
       awaited_lines_.emplace_back(fault.trigger.word);
+    if (fault.trigger.word.starts_with(crash_point_prefix))
+      awaited_points_.push_back({&fault, fault.trigger.index});
   }
+}
+
+void Recorder::begin(RunState& run, bool is_start_up) {
+  run_ = &run;
+  is_start_up_ = is_start_up;
+  if (digest_of_start_up_) run.digest.word(*digest_of_start_up_);
+}
+
+void Recorder::end_start_up() {
+  digest_of_start_up_ = run_->digest.value();
+  if (phases_ != nullptr) phases_->start_up = run_->now.since_start();
+}
+
+void Recorder::count_calls(std::uint64_t calls) {
+  if (phases_ != nullptr)
+    (is_start_up_ ? phases_->calls_in_start_up : phases_->later_calls) += calls;
+}
+
+bool Recorder::reaches_crash_point(NodeId node) {
+  const Instant now = run_->now;
+  if (is_start_up_ || now >= limit_) return false;
+  if (phases_ != nullptr && phases_->awaited_points == 0)
+    phases_->crash_points[node].push_back(now);
+  if (recovering_ && recovering_->first == node) ++phases_->points_in_recovery;
+  bool is_awaited = false;
+  for (auto& [fault, number, counts] : awaited_points_) {
+    const Trigger& trigger = fault->trigger;
+    if (now < fault->from || now > fault->until ||
+        (trigger.node != nobody && trigger.node != node) || ++counts[node] != number)
+      continue;
+    signals_.push_back({trigger.word, {}});
+    latest_point_ = number;
+    is_awaited = true;
+  }
+  if (is_awaited && phases_ != nullptr && phases_->awaited_points++ == 0)
+    recovering_.emplace(node, now);
+  return is_awaited;
+}
+
+void Recorder::unknown_name(NodeId who, const std::string& name) {
+  constexpr std::size_t most_names = 1000;
+  if (unknown_names_.size() < most_names || unknown_names_.contains(name))
+    unknown_names_[name].insert(who);
+}
+
+std::vector<std::string> Recorder::unknown_name_lines() const {
+  std::vector<std::string> lines;
+  for (const auto& [name, machines] : unknown_names_) {
+    std::vector<std::string> names;
+    for (const NodeId id : machines) names.push_back(display_name(id));
+    lines.push_back(fmt::format(
+        "{} did not find the host {}; if it is a node, add the name to config.host_names",
+        fmt::join(names, " "), in_quotes(text::one_line(name))));
+  }
+  return lines;
 }
 
 void Recorder::begin_step() {
@@ -76,12 +142,14 @@ void Recorder::begin_step() {
 }
 
 void Recorder::arrived(NodeId from, const Message& message) {
+  ++arrived_;
   if (is_client(from)) received_ = kind_of_message(message);
   if (options_.listener && !is_acknowledgement(message))
     cause_ = fmt::format("received {} {}", display_name(from), packet_text(message));
 }
 
 Message Recorder::sent(NodeId from, NodeId to, Packet packet, bool is_repeated) {
+  ++sent_;
   Digest& digest = run_->digest;
   fold(digest, run_->now);
   fold(digest, from);
@@ -121,6 +189,8 @@ void Recorder::happened(ProgramEvent event) {
         event.text.find(word.substr(log_trigger_prefix.size())) != std::string::npos)
       signals_.push_back({word, {}});
   }
+  if (is_start_up_ && (event.kind == Kind::sync_began || event.kind == Kind::sync_ended)) return;
+  if (is_start_up_) event.at = Instant();
   if (options_.listener) append_program_event(news_, event);
 }
 
@@ -141,6 +211,9 @@ void Recorder::ended(const HistoryOperation& operation) {
   fold(digest, operation.found);
   fold(digest, operation.swapped);
   for (const HistoryOperation::Part& part : operation.parts) fold(digest, part.value);
+  if (recovering_ && operation.outcome == HistoryOperation::Outcome::ok &&
+      operation.invoked > recovering_->second)
+    recovering_.reset();
   if (!options_.listener && observer_ == nullptr) return;
   constexpr const char* outcomes[] = {"ok", "failed", "unknown"};
   std::string text = fmt::format("answer {} {}{}", operation_text(operation),
@@ -204,11 +277,11 @@ void Recorder::pass_on(TraceLine&& line) {
   options_.listener(std::move(line));
 }
 
-void Recorder::flush() {
+void Recorder::flush(std::uint64_t number, Instant at) {
   if (news_.empty()) return;
   TracedStep step;
-  step.number = ++run_->steps;
-  step.at = run_->now;
+  step.number = number;
+  step.at = at;
   step.node = NodeId(1);
   step.event = "timer_fired";
   step.name = step.text = "end";

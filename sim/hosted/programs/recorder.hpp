@@ -3,9 +3,11 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/hosted/programs/messages.hpp"
@@ -15,6 +17,7 @@
 
 namespace lockstep::hosted {
 class OutputObserver;
+class PhaseObserver;
 }
 namespace lockstep::sim {
 struct RunState;
@@ -26,7 +29,12 @@ class Recorder {
  public:
   // The options are those of the caller of the run. Both arguments outlive the recorder.
   Recorder(const Scenario& scenario, const RunOptions& options);
-  void begin(RunState& run) { run_ = &run; }
+  // Whatever happens during the start-up is recorded at time 0.
+  void begin(RunState& run, bool is_start_up);
+  void end_start_up();
+  // Takes over the lines that another recorder has not passed on.
+  void take_news(Recorder& other) { news_ += std::exchange(other.news_, {}); }
+  [[nodiscard]] bool has_packets_in_flight() const { return sent_ != arrived_; }  // if none is lost
 
   void begin_step();
   void arrived(NodeId from, const Message& message);
@@ -34,6 +42,10 @@ class Recorder {
   void happened(ProgramEvent event);  // now
   void invoked(const HistoryOperation& operation);
   void ended(const HistoryOperation& operation);
+  void count_calls(std::uint64_t calls);
+  // Returns whether a fault waits for this crash point.
+  [[nodiscard]] bool reaches_crash_point(NodeId node);
+  [[nodiscard]] std::uint64_t latest_awaited_point() const { return latest_point_; }  // or 0
   // Fires the triggers that the simulator cannot see in the node's messages to other nodes.
   void end_node_step(std::uint32_t node, std::string_view role);
 
@@ -45,14 +57,33 @@ class Recorder {
     return unmodelled_;
   }
 
+  void unknown_name(NodeId who, const std::string& name);
+  // One line for each host name that was looked up in vain.
+  [[nodiscard]] std::vector<std::string> unknown_name_lines() const;
+
   // Passes a line of the simulator's trace on to the caller, unless it is of no interest.
   void pass_on(TraceLine&& line);
-  void flush();
+  // Passes on the events that no step has carried, in a step of their own.
+  void flush(std::uint64_t number, Instant at);
+  [[nodiscard]] bool has_news() const { return !news_.empty(); }
 
  private:
   const RunOptions& options_;
   hosted::OutputObserver* observer_;
+  hosted::PhaseObserver* phases_ = nullptr;
+  const Instant limit_;  // of the faults
   RunState* run_ = nullptr;
+  bool is_start_up_ = false;
+  std::optional<std::uint64_t> digest_of_start_up_;
+  std::uint64_t sent_ = 0, arrived_ = 0, latest_point_ = 0;
+  struct AwaitedPoint {
+    const Fault* fault;
+    std::uint64_t number;
+    std::map<NodeId, std::uint64_t> counts = {};
+  };
+  std::vector<AwaitedPoint> awaited_points_;
+  std::optional<std::pair<NodeId, Instant>> recovering_;  // since the first of those was reached
+  std::map<std::string, std::set<NodeId>> unknown_names_;
   std::vector<std::string_view> awaited_lines_;  // the words of triggers
   std::map<std::string, std::set<NodeId>> unmodelled_;
 

@@ -39,10 +39,10 @@ Server::Server(const Site& site, NodeId id)
       computer_(site, id, &settings_.program) {}
 
 void Server::step(Instant clock, const Event<NodeAlphabet>& event, Effects<NodeAlphabet>& effects) {
-  clock_ = clock;
-  computer_.begin_step(clock);
+  clock_ = clock + site_.origin;
+  computer_.begin_step(clock_);
   if (std::holds_alternative<Started<Nothing>>(event)) {
-    obey({"start"});
+    if (!std::exchange(is_carried_over_, false)) obey({"start"});
   } else if (const auto* received = std::get_if<Received<Message>>(&event)) {
     computer_.deliver(received->from, received->message);
   } else if (const auto* asked = std::get_if<Requested<Message>>(&event)) {
@@ -55,8 +55,11 @@ void Server::step(Instant clock, const Event<NodeAlphabet>& event, Effects<NodeA
   }
   // The order of a kill may wait behind other events.
   if (site_.run.faults.is(id_.value() - 1, condition::killed)) end_programs();
-  run_programs();
-  for (auto& [to, message] : computer_.take_packets()) {
+  const std::optional<supervisor::Step> ran = run_programs();
+  // Before the judgement, which may depend on the traffic and quote the failed look-ups.
+  std::vector<std::pair<NodeId, Message>> packets = computer_.take_packets();
+  if (ran) judge(*ran);
+  for (auto& [to, message] : packets) {
     if (is_client(to)) {
       const RequestId client = RunState::request_id(to.value() - client_base - 1, 0);
       effects.emplace_back(Answer<Message>{client, std::move(message)});
@@ -64,11 +67,39 @@ void Server::step(Instant clock, const Event<NodeAlphabet>& event, Effects<NodeA
       effects.emplace_back(Send<Message>{to, std::move(message)});
     }
   }
+  // Such a preparation depends on other nodes, so it is left to the start-up.
+  if (site_.phase == Phase::preparation && computer_.has_used_network()) end_programs();
   if (const auto time = computer_.new_timer(start_due_))
-    effects.emplace_back(SetTimer<MachineTimer>{MachineTimer::wake, TimerEpoch(), *time});
+    effects.emplace_back(
+        SetTimer<MachineTimer>{MachineTimer::wake, TimerEpoch(), *time - site_.origin});
+}
+
+void Server::begin_phase(Duration later) {
+  is_carried_over_ = true;
+  started_at_ = started_at_ - later;
+  ready_since_ = ready_since_ - later;
+  computer_.forget_timer();
+}
+
+void Server::load_prepared(const DiskImage& image) {
+  computer_.disk().load(image);
+  prepared_ = computer_.launch().prepare.size();
+}
+
+void Server::follow_once(const std::string& ending) {
+  if (ending != "exited with code 0")
+    refuse("once", "ran a command of 'once' that " + ending + quoted_log(),
+           "correct it, or set 'ready' if it came before the servers could answer");
+  ++once_done_;
+  if (!has_run_once()) obey({once_verb});
 }
 
 void Server::obey(const Order& order) {
+  if (order.verb == once_verb) {
+    if (!computer_.is_running())
+      refuse("once", "has ended before the commands of 'once'", "keep it running");
+    computer_.start_guest(computer_.launch().once[once_done_]);
+  }
   if (order.verb == kill_verb) end_programs();
   if (order.verb != "start" || computer_.is_running()) return;
   // Programs that seed their random numbers with the time must not start at the same instant.
@@ -90,7 +121,8 @@ void Server::end_programs() {
 }
 
 bool Server::power_failure(bool torn) {
-  const bool lost = computer_.power_failure(site_.simulator.clock(id_.value() - 1), torn);
+  const bool lost =
+      computer_.power_failure(site_.simulator.clock(id_.value() - 1) + site_.origin, torn);
   if (!is_prepared()) wipe();
   start_due_.reset();
   is_ready_ = false;
@@ -105,17 +137,72 @@ void Server::wipe() {
 void Server::start_next() {
   start_due_.reset();
   if (!is_prepared()) return computer_.start({computer_.launch().prepare[prepared_]}, true);
-  computer_.start(computer_.launch().commands);
+  if (site_.phase != Phase::preparation) computer_.start(computer_.launch().commands);
 }
 
-void Server::run_programs() {
+std::optional<supervisor::Step> Server::run_programs() {
   if (start_due_ && *start_due_ <= clock_) start_next();
-  if (!computer_.is_running()) return;
-  const supervisor::Step step = computer_.run({});
+  if (!computer_.is_running()) return std::nullopt;
+  return computer_.run({});
+}
+
+void Server::judge(const supervisor::Step& step) {
+  if (meets_limit(step)) return;
+  for (const std::string& process : step.crashes) judge_crash(process);
   if (step.state != supervisor::Step::State::running) return judge_end(step);
+  if (step.guest_ended) follow_once(*step.guest_ended);
   if (is_ready_ || !looks_ready()) return;
   is_ready_ = was_ever_ready_ = true;
   ready_since_ = site_.run.now;
+}
+
+// Ends the run without a verdict if the server has failed because of what Lockstep cannot do. A
+// failure before the server was ever ready is left to judge_end(), which refuses the scenario.
+bool Server::meets_limit(const supervisor::Step& step) {
+  std::string cause;
+  for (const std::string& gap : step.gaps) {
+    if (survived_.insert(gap).second) cause = text::one_line(gap);
+  }
+  for (const std::string& predicate : step.unmodelled) {
+    const bool fails = predicate.find("not supported") != std::string::npos ||
+                       predicate.find("refused") != std::string::npos;
+    if (survived_.insert(predicate).second && fails) cause = predicate;
+  }
+  const bool has_failed =
+      step.state != supervisor::Step::State::running ? !has_succeeded(step) : !step.crashes.empty();
+  const bool is_refused =
+      site_.phase != Phase::test || (!was_ever_ready_ && site_.run.faults.strike_number() == 0);
+  if (!has_failed || is_refused || (!step.is_at_limit && cause.empty())) return false;
+  limit_met_ = fmt::format(
+      "the run has met a limit of Lockstep at {}: {} {}; see docs/reference/program_model.md",
+      to_text(site_.run.now), display_name(id_),
+      step.is_at_limit ? step.reason : cause + ", and has then failed");
+  site_.run.stopped = true;
+  return true;
+}
+
+std::string Server::quoted_log() const {
+  const std::string line = computer_.log().telling_line(site_.machine_time());
+  const bool lacks_module = line.find("No module named") != std::string::npos ||
+                            line.find("Cannot find ") != std::string::npos;
+  const char* const advice =
+      lacks_module ? " (if your project has it, add it to config.files)" : "";
+  return line.empty() ? "" : "; its log has '" + line + "'" + advice;
+}
+
+// Of a process behind a start script, or of a worker. Some programs try instructions in a child.
+void Server::judge_crash(const std::string& process) {
+  const bool is_first_start =
+      site_.phase != Phase::test || (!was_ever_ready_ && has_met_no_fault());
+  if (is_first_start) survived_.insert(process);
+  const bool is_abort = process.find("signal 6 ") != std::string::npos;
+  const bool is_excused = is_first_start || settings_.on_exit == NodeSettings::OnExit::restart ||
+                          (is_abort && (computer_.has_disk_trouble() || !is_ready_)) ||
+                          (!is_ready_ && survived_.contains(process));
+  const std::string what = fmt::format("lost its process {} at {}{}", text::one_line(process),
+                                       to_text(site_.run.now), quoted_log());
+  if (!is_excused) return violate(crashed_rule, what);
+  if (first_crash_.empty()) first_crash_ = what;
 }
 
 bool Server::looks_ready() const {
@@ -126,15 +213,17 @@ bool Server::looks_ready() const {
 
 bool Server::has_met_no_fault() const {
   const Scenario& scenario = site_.scenario;
-  return site_.run.faults.strike_number() == 0 && scenario.down.empty() &&
-         scenario.network.loss.never();
+  return site_.phase != Phase::test || (site_.run.faults.strike_number() == 0 &&
+                                        scenario.down.empty() && scenario.network.loss.never());
 }
 
 void Server::judge_end(const supervisor::Step& step) {
   const Instant now = site_.run.now;
   const bool was_preparing = !is_prepared();
-  const bool was_starting = !is_ready_ || now - started_at_ < first_moments;
+  const bool was_starting =
+      site_.phase != Phase::test || !is_ready_ || now - started_at_ < first_moments;
   is_ready_ = false;
+  if (site_.phase == Phase::preparation && computer_.has_used_network()) return;
   if (has_succeeded(step) && was_preparing) {
     ++prepared_;
     computer_.make_durable();
@@ -146,8 +235,7 @@ void Server::judge_end(const supervisor::Step& step) {
 
   const bool is_stuck = step.state == supervisor::Step::State::stuck;
   const bool is_allowed = settings_.on_exit == NodeSettings::OnExit::restart && !is_stuck;
-  const std::string line = computer_.log().telling_line(now);
-  const std::string log = line.empty() ? "" : "; its log has '" + line + "'";
+  const std::string log = quoted_log();
   const std::string what = fmt::format("{} at {}{}", step.reason, to_text(now), log);
   if (site_.run.faults.strike_number() == 0 && was_starting && (!is_allowed || was_preparing)) {
     refuse(was_preparing ? "prepare" : "command", step.reason + log,
@@ -156,7 +244,7 @@ void Server::judge_end(const supervisor::Step& step) {
                : "correct its command or its files");
   }
   const bool has_signal = step.reason.find("killed by signal") != std::string::npos;
-  const bool has_crashed = has_signal || computer_.log().shows_stack_trace(now);
+  const bool has_crashed = has_signal || computer_.log().shows_stack_trace(site_.machine_time());
   // A server may call abort() on purpose. A start that fails during faults may succeed after them.
   const bool may_be_meant = !has_signal || step.reason.find("signal 6 ") != std::string::npos;
   const bool is_excused =
@@ -196,27 +284,31 @@ void Server::check_start(std::optional<Instant> calm_since) {
   if (!site_.run.faults.world().is_up(id_.value() - 1)) return;
   const std::string problem = awaited_sign() + " after " + to_text(settings_.start_timeout);
   // Faults are not to blame if they came late, or never ended the server.
-  if (!was_ever_ready_ && (had_fair_start_ || (orders_to_start_ == 1 && exits_ == 0))) {
+  if (site_.phase != Phase::test ||
+      (!was_ever_ready_ && (had_fair_start_ || (orders_to_start_ == 1 && exits_ == 0)))) {
+    if (!is_prepared()) refuse("prepare", problem, "correct the command, or raise start_timeout");
     refuse(settings_.ready.empty() ? "ports" : "ready", problem,
            "make the command agree with this key, or raise start_timeout");
   }
-  const std::string line = computer_.log().telling_line(site_.run.now);
-  violate(restart_rule,
-          problem + " without faults" + (line.empty() ? "" : "; its log has '" + line + "'"));
+  violate(restart_rule, problem + " without faults" + quoted_log());
 }
 
 void Server::refuse(const char* key, const std::string& problem, const std::string& remedy) const {
   const Launch& launch = computer_.launch();
-  const Arguments& command = is_prepared() ? launch.commands.front() : launch.prepare[prepared_];
-  const std::string unmodelled = site_.recorder.unmodelled_text();
-  throw FailedStart(
-      {site_.scenario.file,
-       {},
-       std::string("config.") + key,
-       fmt::format("the program on {} {}; {}", display_name(id_), problem, remedy)},
-      fmt::format("{}\n  command: {}{}", unmodelled.empty() ? "" : "\n  note: " + unmodelled,
-                  text::one_line(fmt::format("{}", fmt::join(command, " "))),
-                  computer_.log().last_lines()));
+  const Arguments& command = key == std::string_view("once") ? launch.once[once_done_]
+                             : is_prepared()                 ? launch.commands.front()
+                                                             : launch.prepare[prepared_];
+  std::string notes = site_.recorder.unmodelled_text();
+  if (!notes.empty()) notes.insert(0, "\n  note: ");
+  for (const std::string& line : site_.recorder.unknown_name_lines()) notes += "\n  note: " + line;
+  if (!first_crash_.empty()) notes += "\n  note: it " + first_crash_;
+  throw FailedStart({site_.scenario.file,
+                     {},
+                     std::string("config.") + key,
+                     fmt::format("the program on {} {}; {}", display_name(id_), problem, remedy)},
+                    fmt::format("{}\n  command: {}{}", notes,
+                                text::one_line(fmt::format("{}", fmt::join(command, " "))),
+                                computer_.log().last_lines()));
 }
 
 // The run goes on only if the scenario accepts the violation and the server can start again.
@@ -236,11 +328,16 @@ void Server::violate(const char* rule, const std::string& predicate) {
       });
 }
 
-std::string Server::exits_note() const {
-  if (exits_ == 0) return {};
-  return fmt::format("note: {} was started again after {}, when it {}", display_name(id_),
-                     exits_ == 1 ? "one exit" : fmt::format("{} exits, first", exits_),
-                     first_exit_);
+std::vector<std::string> Server::notes() const {
+  std::vector<std::string> lines;
+  if (exits_ > 0) {
+    lines.push_back(fmt::format(
+        "note: {} was started again after {}, when it {}", display_name(id_),
+        exits_ == 1 ? "one exit" : fmt::format("{} exits, first", exits_), first_exit_));
+  }
+  if (!first_crash_.empty())
+    lines.push_back(fmt::format("note: {} {}", display_name(id_), first_crash_));
+  return lines;
 }
 
 }  // namespace lockstep::sim::programs

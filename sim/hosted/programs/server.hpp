@@ -3,7 +3,9 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
+#include <vector>
 
 #include "sim/hosted/programs/computer.hpp"
 
@@ -11,6 +13,8 @@ namespace lockstep::sim::programs {
 
 inline constexpr const char *crashed_rule = "server crashed", *exited_rule = "server exited",
                             *stuck_rule = "server stuck", *restart_rule = "restart";
+
+inline constexpr const char* once_verb = "once";
 
 // A server that fails before any fault is a mistake in the scenario, and throws ScenarioError.
 class Server {
@@ -20,6 +24,14 @@ class Server {
   void step(Instant clock, const Event<NodeAlphabet>& event, Effects<NodeAlphabet>& effects);
   bool power_failure(bool torn);
   void wipe();
+  // The machine goes on in a new phase, whose time 0 is this much later.
+  void begin_phase(Duration later);
+  void load_prepared(const DiskImage& image);  // before the first start
+  [[nodiscard]] bool is_prepared() const { return prepared_ == computer_.launch().prepare.size(); }
+  // The order `once_verb` starts the commands of `once`.
+  [[nodiscard]] bool has_run_once() const { return once_done_ == computer_.launch().once.size(); }
+  [[noreturn]] void refuse(const char* key, const std::string& problem,
+                           const std::string& remedy) const;
   [[nodiscard]] Computer& computer() { return computer_; }
   [[nodiscard]] const Computer& computer() const { return computer_; }
 
@@ -29,21 +41,25 @@ class Server {
   [[nodiscard]] bool is_ready() const { return is_ready_ || has_finished_; }
   [[nodiscard]] bool has_finished() const { return has_finished_; }  // and stays down
   [[nodiscard]] Instant ready_since() const { return ready_since_; }
-  // A line for the verdict about the exits that were no violations; empty if there were none.
-  [[nodiscard]] std::string exits_note() const;
+  // Lines for the verdict about the exits and crashes that were no violations.
+  [[nodiscard]] std::vector<std::string> notes() const;
+  // Why a limit of Lockstep has ended the run, or an empty string.
+  [[nodiscard]] const std::string& limit_met() const { return limit_met_; }
 
  private:
   void obey(const Order& order);
   void start_next();
-  void run_programs();
+  std::optional<supervisor::Step> run_programs();
+  void judge(const supervisor::Step& step);
   void judge_end(const supervisor::Step& step);
   void end_programs();
-  [[nodiscard]] bool is_prepared() const { return prepared_ == computer_.launch().prepare.size(); }
+  void judge_crash(const std::string& process);
+  void follow_once(const std::string& ending);
+  [[nodiscard]] bool meets_limit(const supervisor::Step& step);
+  [[nodiscard]] std::string quoted_log() const;
   [[nodiscard]] bool looks_ready() const;
   [[nodiscard]] std::string awaited_sign() const;
   [[nodiscard]] bool has_met_no_fault() const;
-  [[noreturn]] void refuse(const char* key, const std::string& problem,
-                           const std::string& remedy) const;
   void violate(const char* rule, const std::string& predicate);
 
   const Site& site_;
@@ -59,7 +75,12 @@ class Server {
   std::optional<Instant> calm_since_;
   bool had_fair_start_ = false;  // a second without faults
   std::uint32_t orders_to_start_ = 0, exits_ = 0, exits_in_calm_ = 0;
-  std::string first_exit_;
+  std::string first_exit_, first_crash_, limit_met_;
+  std::set<std::string>
+      survived_;  // the crashes of its first start, and the unmodelled things so far
+  std::size_t once_done_ = 0;
+  bool is_carried_over_ =
+      false;  // from an earlier phase, so the first event of this one is no start
 };
 
 }  // namespace lockstep::sim::programs

@@ -7,6 +7,7 @@
 
 #include "core/text/to_text.hpp"
 #include "sim/hosted/programs/client.hpp"
+#include "sim/hosted/programs/clients/http_reply.hpp"
 #include "sim/hosted/programs/network/hosts.hpp"
 #include "sim/hosted/programs/placeholders.hpp"
 #include "sim/scenario/extends.hpp"
@@ -66,11 +67,61 @@ FileSpec read_file_spec(const std::string& name, const Value& value) {
   return file;
 }
 
-std::uint16_t read_port(const Value& value, std::uint32_t number) {
+std::string read_numbered_text(const Value& value, std::uint32_t number) {
   constexpr std::string_view placeholder = "{number}";
   std::string text = read_plain_text(value);
   if (const auto at = text.find(placeholder); at != std::string::npos)
     text.replace(at, placeholder.size(), std::to_string(number));
+  return text;
+}
+
+std::vector<std::string> read_host_names(const std::optional<Value>& value, std::uint32_t number) {
+  std::vector<std::string> names;
+  for (const Value& item : one_or_many(value)) {
+    const std::string& name = names.emplace_back(in_lower_case(read_numbered_text(item, number)));
+    if (name.empty() || name.size() > 63 || name == "localhost" ||
+        name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-_") != std::string::npos)
+      item.fail(in_quotes(name) +
+                " is not a host name for a node; write one like \"node{number}\"");
+  }
+  return names;
+}
+
+std::vector<Break> read_breaks(const std::optional<Value>& value) {
+  std::vector<Break> breaks;
+  for (const Value& item : value ? value->items() : std::vector<Value>()) {
+    Reader reader = item.object();
+    const Break one{Instant() + reader.need("from").positive_duration(),
+                    Instant() + reader.need("until").positive_duration()};
+    reader.finish();
+    if (one.until <= one.from || (!breaks.empty() && one.from < breaks.back().until))
+      item.fail(
+          "ends before it begins, or begins before the previous break ends; correct its times");
+    breaks.push_back(one);
+  }
+  return breaks;
+}
+
+void read_phases(Reader& config, Settings& settings) {
+  const bool needs_start_up =
+      config.has("once") || (settings.client && reads_first_contents(*settings.client));
+  settings.has_start_up =
+      config.choice("times_from", {"start", "ready"}, needs_start_up ? 1 : 0) == 1;
+  if (needs_start_up && !settings.has_start_up)
+    config.fail(
+        "times_from",
+        "'once' and 'first_contents' need a phase of start-up; write \"ready\", or leave this out");
+  settings.breaks = read_breaks(config.take("breaks"));
+  for (const Break& one : settings.breaks) {
+    if (one.until - one.from <= settings.settle)
+      config.fail("breaks", "a break must be longer than 'settle', which is " +
+                                to_text(settings.settle) +
+                                "; make the one longer, or the other shorter");
+  }
+}
+
+std::uint16_t read_port(const Value& value, std::uint32_t number) {
+  const std::string text = read_numbered_text(value, number);
   const bool is_number = !text.empty() && text.size() <= 5 &&
                          text.find_first_not_of("0123456789") == std::string::npos;
   const int port = is_number ? std::stoi(text) : 0;
@@ -128,6 +179,10 @@ NodeSettings read_node_settings(Reader& config, std::uint32_t number, std::uint3
   NodeSettings node;
   node.program = read_optional_program(config);
   node.ports = read_ports(config.take("ports"), number);
+  node.host_names = read_host_names(config.take("host_names"), number);
+  for (const Value& item : one_or_many(config.take("once"))) {
+    if (number == 1) node.program.once.push_back(read_command_line(item));
+  }
   node.packages = read_packages(config.take("packages"));
   node.ready = config.string("ready", "");
   node.on_exit = static_cast<NodeSettings::OnExit>(
@@ -146,6 +201,7 @@ NodeSettings read_node_settings(Reader& config, std::uint32_t number, std::uint3
   settings.settle = config.duration("settle", settings.settle);
   settings.recovery_timeout =
       config.positive_duration("recovery_timeout", settings.recovery_timeout);
+  read_phases(config, settings);
   settings.files_from.clear();
   for (const Value& folder : one_or_many(config.take("files_from")))
     settings.files_from.push_back(folder.string());
@@ -197,6 +253,9 @@ void check_program(const Value& value, const Scenario& scenario, const Settings&
   Reader reader = value.object();
   std::vector<Value> lines = one_or_many(reader.take("commands"));
   for (const Value& line : one_or_many(reader.take("prepare"))) lines.push_back(line);
+  if (self == NodeId(1)) {
+    for (const Value& line : one_or_many(reader.take("once"))) lines.push_back(line);
+  }
   if (const auto command = reader.take("command")) lines.push_back(*command);
   for (const Value& line : lines)
     guarded(line, [&] { (void)expand(read_command_line(line), settings, self, places); });
@@ -254,13 +313,25 @@ Hosts hosts_of(const Scenario& scenario, const Settings& settings) {
     }
     hosts.add(endpoints.id(index), ports);
   }
+  for (std::uint32_t index = 0; index < endpoints.nodes; ++index) {
+    const NodeId node = endpoints.id(index);
+    for (const std::string& name : settings.node(node).host_names) {
+      if (hosts.ip_named(name).value_or(hosts.ip_of(node)) != hosts.ip_of(node)) {
+        throw ScenarioError(
+            scenario.file, {}, "config.host_names",
+            in_quotes(name) +
+                " names two machines; add {number}, or set the key for each node in 'servers'");
+      }
+      hosts.add_name(node, name);
+    }
+  }
   return hosts;
 }
 
 std::vector<std::string> node_keys() {
-  return {"command", "commands", "prepare",      "files",         "env",
-          "ports",   "packages", "ready",        "start_timeout", "cpu_limit",
-          "preempt", "root",     "strict_names", "on_exit",       "patch_go"};
+  return {"command",      "commands", "prepare",       "files",     "env",     "ports",
+          "packages",     "ready",    "start_timeout", "cpu_limit", "preempt", "root",
+          "strict_names", "on_exit",  "patch_go",      "host_names"};
 }
 
 Program read_program(Reader& reader, std::uint32_t /*nodes*/) {
@@ -289,6 +360,13 @@ void check_scenario(const Value& top, const Scenario& scenario) {
       check_program(config, scenario, settings, NodeId(number));
     });
   }
+  if (settings.has_start_up && !scenario.down.empty())
+    reader.fail("down",
+                "the phase of start-up starts every node; use a fault at 0 s, or leave out 'once', "
+                "'first_contents' and 'times_from'");
+  if (!settings.breaks.empty() && settings.breaks.back().until > Instant() + scenario.duration)
+    reader.object("config").fail("breaks",
+                                 "the last break ends after the run; make the duration longer");
   if (clients == 0) return;
   if (!settings.client)
     reader.fail("workload", "no client carries out the workload; add 'client' to 'config'");

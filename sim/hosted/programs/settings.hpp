@@ -42,6 +42,7 @@ struct FileSpec {
 struct Program {
   std::vector<CommandLine> commands;  // at least one; they start together
   std::vector<CommandLine> prepare;   // run one after the other in a new folder
+  std::vector<CommandLine> once;      // of n1: run one after the other when all servers are ready
   std::vector<FileSpec> files;
   std::vector<std::pair<std::string, std::string>> environment;
 };
@@ -56,6 +57,7 @@ struct NodeSettings {
 
   Program program;
   std::vector<Port> ports;  // clients use the first one
+  std::vector<std::string> host_names;  // in lower case
   std::vector<std::string> packages;
   std::string ready;  // a part of a log line; empty: the first port is open
   OnExit on_exit = OnExit::judge;
@@ -65,6 +67,11 @@ struct NodeSettings {
   bool patches_go = true;
 };
 
+// The time between two rounds of faults, in which the workload rests and the final reads are made.
+struct Break {
+  Instant from, until;
+};
+
 struct Settings {
   std::vector<NodeSettings> nodes;
   std::map<NodeId, std::string> addresses;       // of all nodes and clients
@@ -72,6 +79,8 @@ struct Settings {
   std::vector<std::string> packages;             // of the clients
   std::vector<std::string> files_from;
   Duration settle = seconds(2), recovery_timeout = seconds(30);
+  bool has_start_up = false;  // as a phase of its own, which ends at time 0
+  std::vector<Break> breaks;
 
   [[nodiscard]] const NodeSettings& node(NodeId id) const { return nodes[id.value() - 1]; }
   [[nodiscard]] const std::string& address_of(NodeId id) const { return addresses.at(id); }

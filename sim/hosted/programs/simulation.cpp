@@ -111,9 +111,10 @@ class ShellWorld final : public Simulator,
   }
   [[nodiscard]] Instant clock(std::uint32_t node) const override { return env_.clock(node); }
   void release_clients() override {
-    holds_clients_ = false;
+    holds_clients_ = holds_workload_ = false;
     for (const Slot slot : std::exchange(held_, {})) agenda().add(env_.run.now, slot);
   }
+  void hold_workload() override { holds_workload_ = true; }
   void begin_scripted(std::size_t line) override {
     env_.events.add(env_.run.now, Queue::Scripted{line});
   }
@@ -125,15 +126,17 @@ class ShellWorld final : public Simulator,
   }
   Agenda& agenda() override { return env_.run.agenda; }
   void perform() override {
-    if (holds_clients_ && starts_client_work(env_.events.items[agenda().next().slot]))
+    if ((holds_clients_ || holds_workload_) && is_held(env_.events.items[agenda().next().slot]))
       return held_.push_back(agenda().pop().slot);
     driver_.perform();
   }
-  static bool starts_client_work(const Queue::Item& item) {
-    if (const auto* event = std::get_if<Queue::ForClient>(&item)) return event->message == 0;
+  [[nodiscard]] bool is_held(const Queue::Item& item) const {
+    if (const auto* event = std::get_if<Queue::ForClient>(&item))
+      return holds_clients_ && event->message == 0;
+    if (const auto* scripted = std::get_if<Queue::Scripted>(&item))
+      return holds_clients_ || scripted->line < written_lines_;
     return std::holds_alternative<Queue::Arrival>(item) ||
-           std::holds_alternative<Queue::ThinkTimeEnds>(item) ||
-           std::holds_alternative<Queue::Scripted>(item);
+           std::holds_alternative<Queue::ThinkTimeEnds>(item);
   }
 
   bool start(std::uint32_t node, std::uint64_t seed, std::vector<Nothing> records) override {
@@ -161,7 +164,8 @@ class ShellWorld final : public Simulator,
   TraceBuffer trace_;
   Environment<ShellProtocol> env_;
   SimulatedDriver<ShellProtocol> driver_{env_, trace_};
-  bool holds_clients_ = true;
+  const std::size_t written_lines_ = env_.run.scenario.workload.script.size();
+  bool holds_clients_ = true, holds_workload_ = false;
   std::vector<Slot> held_;
 };
 

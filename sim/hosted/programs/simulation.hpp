@@ -25,6 +25,8 @@ class Simulator {
   [[nodiscard]] virtual Instant clock(std::uint32_t node) const = 0;
   // The clients and their workload wait for this call.
   virtual void release_clients() = 0;
+  // Until the next release_clients(), only begin_scripted() begins an operation.
+  virtual void hold_workload() = 0;
   // Begins an operation that was appended to the workload's script.
   virtual void begin_scripted(std::size_t line) = 0;
 

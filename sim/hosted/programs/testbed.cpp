@@ -5,7 +5,11 @@
 #include <utility>
 
 #include "core/text/to_text.hpp"
+#include "sim/check/first_contents.hpp"
+#include "sim/hosted/programs/rounds.hpp"
+#include "sim/hosted/programs/start_up.hpp"
 #include "sim/hosted/supervisor/host.hpp"
+#include "sim/scenario/program_files.hpp"
 #include "sim/world/disk.hpp"
 #include "sim/world/ending.hpp"
 #include "sim/world/faults/killed.hpp"
@@ -31,105 +35,136 @@ Scenario with_room_for_final_phase(Scenario scenario, const Settings& settings) 
   return scenario;
 }
 
-}  // namespace
+class Testbed final : public PhaseLogic {
+ public:
+  // All arguments outlive the testbed. `clients` is null if there are none.
+  Testbed(Cluster& cluster, Clients* clients, const RunOptions& options,
+          std::vector<Operation> first_contents)
+      : PhaseLogic(cluster),
+        options_(options),
+        clients_(clients),
+        first_contents_(std::move(first_contents)) {}
 
-Testbed::Testbed(const Scenario& scenario, const RunOptions& options)
-    : options_(options),
-      settings_(settings_of(scenario)),
-      scenario_(fitted(scenario, settings_)),
-      extended_(with_room_for_final_phase(scenario_, settings_)),
-      hosts_(hosts_of(scenario_, settings_)),
-      recorder_(scenario_, options),
-      limit_(Instant() + scenario.duration) {
-  if (scenario_.workload.clients > 0) clients_ = make_clients(scenario_, settings_, hosts_);
-}
+  [[nodiscard]] Outcome run(Fabric& fabric);
+
+ private:
+  void begin(Simulator& simulator) override;
+  void step_node(std::uint32_t node, Instant clock, const Event<NodeAlphabet>& event,
+                 Effects<NodeAlphabet>& effects) override;
+  void step_client(NodeId client, const Event<ClientAlphabet>& event,
+                   Effects<ClientAlphabet>& effects) override;
+  void judge(Outcome& outcome) override;
+
+  void supervise();
+  void release_clients_if_ready();
+  void follow_break();
+  bool end_faults();
+  void conclude();
+  void amend(Outcome& outcome) const;
+  [[nodiscard]] Instant end_of_round() const {
+    return rounds_.next_break() != nullptr ? rounds_.next_break()->from
+                                           : Instant() + scenario_.duration;
+  }
+
+  const RunOptions& options_;
+  Clients* const clients_;
+  const std::vector<Operation> first_contents_;
+  const Settings& settings_ = cluster_.settings;
+  const Scenario& scenario_ = cluster_.scenario;  // as the user wrote it
+  Recorder& recorder_ = cluster_.recorder;
+  std::deque<Server>& servers_ = cluster_.servers;
+  Scenario extended_ = with_room_for_final_phase(scenario_, settings_);
+  Rounds rounds_{settings_.breaks, extended_.faults};
+
+  Instant limit_ = end_of_round();  // the end of the workload and the faults
+  bool are_clients_released_ = false, is_concluded_ = false, is_cut_short_ = false;
+  std::optional<Instant> calm_since_;  // from the limit on: when the faults were last ended
+  Instant healthy_since_, released_at_;
+  std::uint64_t ended_strikes_ = 0;
+  std::size_t begun_ = 0;  // the size of the history with the latest final operation
+  CheckList client_checks_;
+};
 
 Outcome Testbed::run(Fabric& fabric) {
-  const auto host = supervisor::Host::shared();
   RunOptions options = options_;
   options.digest = false;
   if (options_.listener)
     options.listener = [this](TraceLine&& line) { recorder_.pass_on(std::move(line)); };
-  Outcome outcome = simulate(extended_, fabric, options, *this);
+  Outcome outcome = simulate_phase(extended_, fabric, options);
   amend(outcome);
   return outcome;
 }
 
 void Testbed::begin(Simulator& simulator) {
-  RunState& state = simulator.run();
-  recorder_.begin(state);
-  site_.emplace(Site{scenario_, settings_, hosts_, recorder_, simulator, state});
-  for (std::uint32_t index = 0; index < state.endpoints.size(); ++index) {
-    if (index < state.endpoints.nodes) {
-      servers_.emplace_back(*site_, state.id(index));
-    } else {
-      seats_.emplace_back(*site_, state.id(index), *clients_);
-    }
+  cluster_.begin_phase(Phase::test, simulator, clients_);
+  Load& load = state().load;
+  for (const Operation& write : first_contents_) {
+    extended_.workload.script.push_back(write);
+    const std::size_t place = load.history().size();
+    (void)load.scripted(extended_.workload.script.size() - 1, Instant());
+    load.operation(place).outcome = HistoryOperation::Outcome::ok;
+    load.operation(place).reason = first_contents_reason;
+    (void)load.answered(0, place, Instant());
   }
-  state.faults.world().at(state.now, [this] { supervise(); });
+  state().faults.world().at(state().now, [this] { supervise(); });
 }
 
 void Testbed::step_node(std::uint32_t node, Instant clock, const Event<NodeAlphabet>& event,
                         Effects<NodeAlphabet>& effects) {
-  servers_[node].step(clock, event, effects);
-  recorder_.end_node_step(node, role(node));
+  PhaseLogic::step_node(node, clock, event, effects);
   if (!are_clients_released_) release_clients_if_ready();
 }
 
 void Testbed::step_client(NodeId client, const Event<ClientAlphabet>& event,
                           Effects<ClientAlphabet>& effects) {
-  seats_[client.value() - client_base - 1].step(event, first_final_, effects);
+  PhaseLogic::step_client(client, event, effects);
   const auto is_answer = [](const auto& effect) {
     return std::holds_alternative<Answer<Nothing>>(effect);
   };
   if (calm_since_ && std::ranges::any_of(effects, is_answer))
-    site_->run.faults.world().at(site_->run.now, [this] { conclude(); });
-}
-
-// The leader is the running server with the most traffic, or the first of several such servers.
-std::string_view Testbed::role(std::uint32_t node) const {
-  const auto rank = [&](std::size_t other) {
-    const Computer& computer = servers_[other].computer();
-    return std::pair(computer.is_running(), computer.recent_traffic());
-  };
-  if (!servers_[node].computer().is_running())
-    return site_->run.faults.is(node, condition::killed) ? "down" : "starting";
-  for (std::size_t other = 0; other < servers_.size(); ++other) {
-    if (other < node ? rank(other) >= rank(node) : rank(other) > rank(node)) return "follower";
-  }
-  return "leader";
-}
-
-bool Testbed::power_failure(std::uint32_t node, bool torn) {
-  return servers_[node].power_failure(torn);
-}
-
-void Testbed::stall_disk(std::uint32_t node, bool stalls) {
-  servers_[node].computer().stall_disk(site_->simulator.clock(node), stalls);
-  site_->run.faults.world().order(node, "wake");
-}
-
-void Testbed::jump_wall_clock(std::uint32_t node, Duration by) {
-  servers_[node].computer().jump_wall_clock(by);
-  site_->run.faults.world().order(node, "wake");
+    state().faults.world().at(state().now, [this] { conclude(); });
 }
 
 // A fault may keep some servers from becoming ready, so one server is enough then.
 void Testbed::release_clients_if_ready() {
-  const bool has_faults = site_->run.faults.strike_number() > 0 || !scenario_.down.empty();
+  const bool has_faults = state().faults.strike_number() > 0 || !scenario_.down.empty();
   are_clients_released_ = has_faults ? std::ranges::any_of(servers_, &Server::is_ready)
                                      : std::ranges::all_of(servers_, &Server::is_ready);
   if (!are_clients_released_) return;
-  released_at_ = site_->run.now;
-  site_->simulator.release_clients();
+  released_at_ = state().now;
+  simulator().release_clients();
+  if (is_cut_short_ || (calm_since_ && rounds_.next_break() != nullptr))
+    simulator().hold_workload();
+}
+
+// A break is an ending like the last one. If it takes too long or fails, it becomes the last one.
+void Testbed::follow_break() {
+  const Break* const current = rounds_.next_break();
+  if (current == nullptr || state().now < limit_) return;
+  simulator().hold_workload();
+  if (state().now < current->until) return;
+  if (!is_concluded_ || (clients_ != nullptr && !clients_->has_recovered(state().load.history()))) {
+    rounds_.drop_rest();
+    extended_.final_phase = limit_;
+    is_cut_short_ = true;
+    if (is_concluded_) state().end = state().now;
+    return;
+  }
+  rounds_.begin_next(state().faults);
+  if (clients_ != nullptr) clients_->begin_round();
+  limit_ = end_of_round();
+  calm_since_.reset();
+  is_concluded_ = false;
+  simulator().release_clients();
 }
 
 void Testbed::supervise() {
-  RunState& state = site_->run;
+  RunState& state = this->state();
   // A fault that ends at this instant goes first.
   if (state.now >= limit_ && !state.agenda.empty() && state.agenda.next().at == state.now)
     return state.faults.world().at(state.now, [this] { supervise(); });
   if (!are_clients_released_) release_clients_if_ready();
+  follow_break();
   // A fault that waits for a start or a sync may still strike after the limit.
   if (state.now >= limit_ && (!calm_since_ || state.faults.strike_number() != ended_strikes_)) {
     const Instant latest_disturbance = state.recovery.calm_since;
@@ -138,28 +173,36 @@ void Testbed::supervise() {
     ended_strikes_ = state.faults.strike_number();
   }
   for (Server& server : servers_) server.check_start(calm_since_);
-  if (!clients_ && state.faults.none_ahead() &&
+  if (!clients_ && rounds_.next_break() == nullptr && state.faults.none_ahead() &&
       std::ranges::all_of(servers_, &Server::has_finished)) {
     is_concluded_ = true;
     state.end = state.now;
   }
-  if (calm_since_) conclude();
-  const Instant next = state.now + supervision_interval;
-  state.faults.world().at(state.now < limit_ ? std::min(next, limit_) : next,
-                          [this] { supervise(); });
+  // The orders of end_faults() come first.
+  if (calm_since_) state.faults.world().at(state.now, [this] { conclude(); });
+  Instant next = state.now + supervision_interval;
+  if (state.now < limit_) next = std::min(next, limit_);
+  if (const Break* const current = rounds_.next_break()) next = std::min(next, current->until);
+  state.faults.world().at(next, [this] { supervise(); });
 }
 
 // Returns whether any fault was in effect.
 bool Testbed::end_faults() {
-  RunState& state = site_->run;
+  RunState& state = this->state();
   const Network& network = scenario_.network;
   bool heals =
       !state.channels.links().untouched() || !state.faults.is_even() || !network.loss.never();
   bool resumes = false, restarts = false;
   for (std::uint32_t node = 0; node < scenario_.nodes; ++node) {
-    const DiskFaults& disk = site_->simulator.disk_faults(node);
+    const DiskFaults& disk = simulator().disk_faults(node);
     heals = heals || disk.full || disk.fails;
-    resumes = resumes || site_->simulator.is_paused(node);
+    // A correct server may refuse all work after a failed sync, until its operator restarts it.
+    if (const Computer& computer = servers_[node].computer();
+        computer.is_running() && computer.has_met_failed_sync()) {
+      for (const std::string_view verb : {kill_verb, std::string_view("start")})
+        state.faults.world().order(node, std::string(verb));
+    }
+    resumes = resumes || simulator().is_paused(node);
     restarts =
         restarts || !state.faults.world().is_up(node) || state.faults.is(node, condition::killed);
   }
@@ -169,32 +212,33 @@ bool Testbed::end_faults() {
 }
 
 void Testbed::conclude() {
-  RunState& state = site_->run;
-  if (is_concluded_ || state.recovery.open > 0 || !are_clients_released_) return;
+  RunState& state = this->state();
+  if (!calm_since_ || is_concluded_ || state.recovery.open > 0 || !are_clients_released_) return;
   const Duration settle = clients_ || ended_strikes_ > 0 ? settings_.settle : Duration();
   const auto has_settled = [&](const Server& server) {
     return server.is_ready() && state.now >= std::max(*calm_since_, server.ready_since()) + settle;
   };
   if (!std::ranges::all_of(servers_, has_settled)) return;
-  first_final_ = std::min(first_final_, state.load.history().size());
-  std::vector<Operation>& script = extended_.workload.script;
-  // The operations that were begun last are not yet in the history.
-  const std::size_t begun = script.size() - scenario_.workload.script.size();
-  if (state.load.history().size() < first_final_ + begun) return;
-  const auto operations =
-      clients_ ? clients_->final_operations(state.load.history()) : std::vector<Operation>();
-  for (const Operation& operation : operations) {
-    script.push_back(operation);
-    site_->simulator.begin_scripted(script.size() - 1);
+  const std::vector<HistoryOperation>& history = state.load.history();
+  if (history.size() < begun_) return;
+  if (const auto operation = clients_ ? clients_->final_operation(history) : std::nullopt) {
+    extended_.workload.script.push_back(*operation);
+    begun_ = history.size() + 1;
+    return simulator().begin_scripted(extended_.workload.script.size() - 1);
   }
-  is_concluded_ = operations.empty();
-  if (is_concluded_) state.end = state.now;
+  is_concluded_ = true;
+  if (rounds_.next_break() == nullptr) state.end = state.now;
 }
 
 void Testbed::judge(Outcome& outcome) {
-  RunState& state = site_->run;
+  RunState& state = this->state();
   for (Server& server : servers_) server.computer().finish_log();
-  if (options_.listener) recorder_.flush();
+  if (recorder_.has_news()) recorder_.flush(++state.steps, state.now);
+  for (const Server& server : servers_) {
+    if (server.limit_met().empty()) continue;
+    outcome.verdict = RunVerdict::undecided;
+    outcome.reasons.push_back(server.limit_met());
+  }
   if (!is_concluded_ && !state.stopped) {
     outcome.verdict = RunVerdict::undecided;
     outcome.reasons.emplace_back("the final reads had not ended after an hour; use fewer keys");
@@ -202,9 +246,8 @@ void Testbed::judge(Outcome& outcome) {
   if (!clients_) return;
   const std::vector<HistoryOperation>& history = state.load.history();
   std::vector<Violation> violations;
-  clients_->judge(history, std::min(first_final_, history.size()),
-                  calm_since_ ? healthy_since_ : state.now, state.now, options_, violations,
-                  outcome);
+  clients_->judge(history, calm_since_ ? healthy_since_ : state.now, state.now, options_,
+                  violations, outcome);
   state.collect(violations);
   client_checks_ = outcome.checks;
 }
@@ -233,14 +276,41 @@ void Testbed::amend(Outcome& outcome) const {
     outcome.checks.skipped("repeatability", "this host enforces random memory addresses",
                            "allow the call personality()");
   for (const Server& server : servers_) {
-    if (std::string note = server.exits_note(); !note.empty())
-      outcome.reasons.push_back(std::move(note));
+    for (std::string& note : server.notes()) outcome.reasons.push_back(std::move(note));
+  }
+  for (std::string& line : recorder_.unknown_name_lines()) {
+    outcome.reasons.push_back("warning: " + line);
+    outcome.protocol_warnings.push_back(std::move(line));
+  }
+  if (is_cut_short_) {
+    outcome.checks.skipped("later rounds", "the final reads did not succeed within a break",
+                           "make config.breaks longer");
+  } else if (!settings_.breaks.empty()) {
+    outcome.checks.judged("later rounds");
   }
   // The simulator takes every packet of a client for a request, and the busiest node for a leader.
   std::erase(outcome.witnesses, "client_retried");
   for (auto& [name, value] : outcome.figures) {
     if (name == "failover_ms" || name == "leaderless_ms") value = std::nan("");
   }
+}
+
+}  // namespace
+
+Outcome run_testbed(const Scenario& scenario, Fabric& fabric, const RunOptions& options) {
+  const auto host = supervisor::Host::shared();
+  const Settings settings = settings_of(scenario);
+  const Scenario written = fitted(scenario, settings);
+  Recorder recorder(written, options);
+  std::unique_ptr<Clients> first_readers, clients;
+  Cluster cluster(written, settings, recorder);
+  std::vector<Operation> first_contents;
+  if (written.workload.clients > 0) {
+    first_readers = make_clients(written, settings, cluster.hosts);
+    clients = make_clients(written, settings, cluster.hosts);
+  }
+  if (settings.has_start_up) first_contents = start_up(cluster, first_readers.get(), options);
+  return Testbed(cluster, clients.get(), options, std::move(first_contents)).run(fabric);
 }
 
 }  // namespace lockstep::sim::programs

@@ -45,23 +45,24 @@ void ClockReadings::grant_readings(const Thread& thread) {
   shared->now.store(jobs_.now.ns(), std::memory_order_relaxed);
   shared->origins[CLOCK_PROCESS_CPUTIME_ID] = thread.group->cpu.ns() - jobs_.now.ns();
   shared->origins[CLOCK_THREAD_CPUTIME_ID] = thread.cpu.ns() - jobs_.now.ns();
-  shared->limit = (jobs_.now + reading_time * granted_readings_).ns();
+  shared->limit = granted_readings_;
 }
 
 // Does what handling each reading as a call would have done. Returns whether there were any.
 bool ClockReadings::count_readings(Thread& thread) {
   if (granted_readings_ == 0) return false;
-  const Instant seen(jobs_.vdso.clock()->now.load(std::memory_order_relaxed));
-  if (seen <= jobs_.now) return false;
   const std::int64_t count =
-      std::min((seen - jobs_.now).ns() / reading_time.ns(), granted_readings_);
+      granted_readings_ - std::max<std::int64_t>(jobs_.vdso.clock()->limit, 0);
+  if (count <= 0) return false;
   jobs_.preemptions.pass_readings(thread, count, jobs_.preemptions.random());
   granted_readings_ -= count;
-  jobs_.now = jobs_.now + reading_time * count;
-  thread.use_cpu(reading_time * count);
+  const Instant before = jobs_.now;
+  for (std::int64_t reading = 0; reading < count; ++reading)
+    jobs_.now = jobs_.now + jobs_.clocks.time_of_reading(jobs_.now);
+  thread.use_cpu(jobs_.now - before);
   thread.polling += cost_of_call * static_cast<int>(count);
   jobs_.calls_in_step += static_cast<std::size_t>(count);
-  return count > 0;
+  return true;
 }
 
 }  // namespace lockstep::sim::supervisor

@@ -7,6 +7,10 @@ namespace lockstep::sim::supervisor {
 namespace {
 
 constexpr Duration uptime_at_start = seconds(100'000);
+// A server's readings are uneven. A program that measures the clock's resolution could otherwise
+// stay in step with the microseconds for ever.
+constexpr Duration shortest_reading = nanoseconds(244);
+constexpr std::int64_t reading_spread = 511;
 constexpr std::int64_t second_ns = seconds(1).ns();
 
 }  // namespace
@@ -31,6 +35,12 @@ bool is_wall_clock(clockid_t clock) {
          clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
 }
 
+Duration Clocks::time_of_reading(Instant at) const {
+  if (!jobs_.is_server) return reading_time;
+  const std::uint32_t hash = static_cast<std::uint32_t>(at.ns()) * 0x61c88647U >> 23;
+  return shortest_reading + nanoseconds(hash & reading_spread);
+}
+
 Duration Clocks::origin_of(clockid_t clock) const {
   if (is_wall_clock(clock)) return jobs_.epoch + wall_clock_offset_;
   if (clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID) return {};
@@ -41,8 +51,9 @@ Duration Clocks::origin_of(clockid_t clock) const {
 
 Duration Clocks::read_clock(Thread& thread, clockid_t clock) {
   if (clock > CLOCK_TAI) throw BadArgument();
-  jobs_.now = jobs_.now + reading_time;
-  thread.use_cpu(reading_time);
+  const Duration taken = time_of_reading(jobs_.now);
+  jobs_.now = jobs_.now + taken;
+  thread.use_cpu(taken);
   if (clock == CLOCK_PROCESS_CPUTIME_ID) return thread.group->cpu;
   if (clock == CLOCK_THREAD_CPUTIME_ID) return thread.cpu;
   if (clock >= 0) return origin_of(clock) + jobs_.now.since_start();
@@ -67,7 +78,8 @@ void Clocks::follow_wall_clock() {
   }
   Vdso::Clock* const shared = jobs_.vdso.clock();
   if (shared == nullptr) return;
-  shared->reading_time = reading_time.ns();
+  shared->reading_time = (jobs_.is_server ? shortest_reading : reading_time).ns();
+  shared->spread = jobs_.is_server ? reading_spread : 0;
   for (std::size_t id = 0; id < shared->origins.size(); ++id)
     shared->origins[id] = origin_of(static_cast<clockid_t>(id)).ns();
 }

@@ -14,6 +14,8 @@ class Clocks {
   Duration read_clock(Thread& thread, clockid_t clock);
   void follow_wall_clock();
   [[nodiscard]] Instant deadline_of(timespec time, clockid_t clock, bool absolute) const;
+  // How long a reading takes that begins at this instant. The vDSO computes the same.
+  [[nodiscard]] Duration time_of_reading(Instant at) const;
 
  private:
   Jobs& jobs_;

@@ -58,7 +58,7 @@ class Unblocked {
 }  // namespace
 
 // Returns the status of the running thread's next stop. Throws ThreadDied or Stuck.
-int Execution::await_stop(Thread& thread) {
+int Execution::await_stop(Thread& thread, std::optional<Duration> patience) {
   Duration cpu_before, blocked;
   thread.at_entry = thread.passed = false;
   for (int ticks = 0;; ++ticks) {
@@ -84,7 +84,13 @@ int Execution::await_stop(Thread& thread) {
       cpu_before = cpu_time(thread.process_id);
       watch_pace(thread.process_id, cpu_before);
     } else if (const char state = thread.state(); state == 'R') {
-      watch_computation(thread, cpu_time(thread.process_id) - cpu_before);
+      const Duration used = cpu_time(thread.process_id) - cpu_before;
+      if (patience && used >= *patience) {
+        ++interruptions_;
+        thread.interrupt();
+      } else {
+        watch_computation(thread, used);
+      }
     } else {
       // An exec or a fatal signal completes only after the other threads have been reaped.
       for (Thread& other : jobs_.threads) {
@@ -117,14 +123,16 @@ void Execution::watch_pace(pid_t process, Duration cpu_total) {
   }
   const Duration limit = jobs_.command.cpu_limit * 4;
   if (cpu_total - pace_cpu_.try_emplace(process, cpu_total).first->second <= limit) return;
-  throw Stuck{"computed for " + to_text(limit) + " within one virtual second" + advice(true)};
+  throw Stuck{"computed for " + to_text(limit) + " within one virtual second" + advice(true),
+              false};
 }
 
 // `used` is the processor time since the thread's latest intercepted call.
 void Execution::watch_computation(Thread& thread, Duration used) {
   if (spun_ + used > jobs_.command.cpu_limit)
-    throw Stuck{"computed for " + to_text(jobs_.command.cpu_limit) + " without waiting" +
-                advice(true)};
+    throw Stuck{
+        "computed for " + to_text(jobs_.command.cpu_limit) + " without waiting" + advice(true),
+        false};
   if (!jobs_.preemptions.has_siblings(thread) || thread.polling >= pause_at) return;
   if (used < (thread.preempted ? Host::tick / 2 : first_preemption)) return;
   spun_ = spun_ + used;
@@ -132,8 +140,8 @@ void Execution::watch_computation(Thread& thread, Duration used) {
   jobs_.report(
       "has a thread that computed without a system call and was preempted in real time, so the "
       "run may not repeat");
-  jobs_.preemptions
-      .switch_off();  // the thread may be spinning on a lock whose holder was preempted
+  // The thread may be spinning on a lock whose holder was preempted.
+  jobs_.preemptions.switch_off();
   thread.preempted = true;
   thread.polling = pause_at;
   thread.pause = Host::tick / 4;

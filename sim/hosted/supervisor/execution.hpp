@@ -4,6 +4,7 @@
 
 #include <initializer_list>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "sim/hosted/supervisor/program_state.hpp"
@@ -16,11 +17,13 @@ class Execution {
 
   long attempt_as(Thread& thread, const Registers& call);
   Address lend(const Thread& thread, const void* bytes, std::size_t size);
-  int await_stop(Thread& thread);
+  // After `patience` of computing, it interrupts the thread.
+  int await_stop(Thread& thread, std::optional<Duration> patience = {});
   long attempt(Thread& thread);
   long complete(Thread& thread);
   [[nodiscard]] std::string advice(bool about_limit) const;
   long inject_call(Thread& thread, long number, std::initializer_list<Address> arguments);
+  [[nodiscard]] std::uint64_t interruptions() const { return interruptions_; }  // by that patience
   void take_back_loans() { lent_ = 0; }
   [[nodiscard]] bool has_preempted() const { return spun_ > Duration(); }  // in real time
 
@@ -30,6 +33,7 @@ class Execution {
 
   Jobs& jobs_;
   Duration spun_;  // processor time of preempted threads
+  std::uint64_t interruptions_ = 0;
   Instant pace_since_;
   std::map<pid_t, Duration> pace_cpu_;  // the first sample of each process since then
   std::size_t lent_ = 0;                // bytes, for the call being handled

@@ -38,11 +38,19 @@ class Extension {
   virtual void settle(Instant /*now*/) {}
   // Runs in each command's new process, before the working directory is set and the program starts.
   virtual void prepare_process() {}
+  // The contents of a file below /proc/net, such as "tcp", if this extension provides it.
+  [[nodiscard]] virtual std::optional<std::string> table(std::string_view /*name*/) const {
+    return {};
+  }
 
   // Says that a blocked call may now complete. Between steps, the owner must then run a step.
   void wake() { woken_ = true; }
   [[nodiscard]] bool is_woken() const { return woken_; }
   bool take_wake() { return std::exchange(woken_, false); }  // for the supervisor
+
+  // Ends the step as soon as handle() returns. The next step is due at once.
+  void end_step() { ends_step_ = true; }
+  bool take_end_of_step() { return std::exchange(ends_step_, false); }  // for the supervisor
 
   // Whether a descriptor may have been closed since the last time that this was asked.
   bool take_closing() { return std::exchange(closing_, false); }
@@ -63,7 +71,7 @@ class Extension {
   std::set<ino_t> take_revised_offers() { return std::exchange(revised_, {}); }
 
  private:
-  bool woken_ = false, closing_ = false;
+  bool woken_ = false, closing_ = false, ends_step_ = false;
   std::set<ino_t> revised_;
 };
 
@@ -141,6 +149,7 @@ class Call {
   // These do not end the handling.
 
   virtual void report(std::string unmodelled) = 0;  // see Step::unmodelled
+  virtual void note_gap(std::string gap) = 0;       // see Step::gaps
   virtual void raise(int signal) = 0;               // sends it to the thread, as for SIGPIPE
 
  protected:

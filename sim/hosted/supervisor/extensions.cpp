@@ -76,6 +76,7 @@ class Extensions::HandedCall final : public Call {
   void finish(long result) override { jobs_.waits.finish_or_wait(thread_, result); }
 
   void report(std::string unmodelled) override { jobs_.report(std::move(unmodelled)); }
+  void note_gap(std::string gap) override { jobs_.step.gaps.insert(std::move(gap)); }
   void raise(int signal) override {
     syscall(SYS_tgkill, thread_.process_id, thread_.id, signal);
     jobs_.signals_pending = true;
@@ -104,8 +105,11 @@ void Extensions::begin_step() {
 bool Extensions::offer_to_extensions(Thread& thread) {
   HandedCall call(jobs_, thread);
   const auto number = static_cast<std::size_t>(call.number());
-  for (const auto& [extension, calls] : extensions_)
-    if (number < calls.size() && calls[number] && extension->handle(call)) return true;
+  for (const auto& [extension, calls] : extensions_) {
+    if (number >= calls.size() || !calls[number] || !extension->handle(call)) continue;
+    if (extension->take_end_of_step()) jobs_.step.wake = jobs_.now + reading_time;
+    return true;
+  }
   return false;
 }
 

@@ -19,6 +19,7 @@
 #include "sim/hosted/supervisor/readiness.hpp"
 #include "sim/hosted/supervisor/scheduler.hpp"
 #include "sim/hosted/supervisor/signals.hpp"
+#include "sim/hosted/supervisor/spin_loops.hpp"
 #include "sim/hosted/supervisor/start.hpp"
 #include "sim/hosted/supervisor/timers.hpp"
 #include "sim/hosted/supervisor/waits.hpp"
@@ -34,6 +35,7 @@ struct Jobs : ProgramState {
   Starter starter{*this};
   Scheduler scheduler{*this};
   Execution execution{*this};
+  SpinLoops spin_loops{*this};
   Lifecycle lifecycle{*this};
   Preemptions preemptions{*this};
   Extensions extensions{*this};

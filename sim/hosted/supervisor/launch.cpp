@@ -88,12 +88,12 @@ pid_t StandardStreams::launch(const Command& command, const std::function<void()
             std::strerror(errno));
     _exit(cannot_execute);
   }
+  for (const Descriptor* ours : {&input_.writer, &output_.reader, &errors_.reader})
+    fcntl(ours->get(), F_SETFL, O_NONBLOCK);
   if (!is_last) return id;
   // The reader of the input stays open, so that writing to a dead program raises no SIGPIPE.
   output_.writer = Descriptor();
   errors_.writer = Descriptor();
-  for (const Descriptor* ours : {&input_.writer, &output_.reader, &errors_.reader})
-    fcntl(ours->get(), F_SETFL, O_NONBLOCK);
   return id;
 }
 

@@ -44,6 +44,7 @@ void Lifecycle::on_clone(Thread& thread, bool is_vfork) {
   Thread& child = is_process ? add_thread(id, id, thread.process_id)
                              : add_thread(id, thread.process_id, thread.parent_id);
   if (is_process) {
+    child.group->name = thread.group->name;
     child.group->vdso = thread.group->vdso;
     child.group->go_call_site = thread.group->go_call_site;
   } else {
@@ -66,6 +67,8 @@ void Lifecycle::on_exec(Thread& thread) {
   jobs_.descriptors.note_streams_closed_on_exec(thread);
   ThreadGroup& group = *thread.group;
   jobs_.descriptors.forget_files(group);
+  group.name = thread.proc_file("comm");
+  if (group.name.ends_with('\n')) group.name.pop_back();
   group.go_call_site.reset();
   group.vdso = 0;
   group.go_monitor = group.early_calls = 0;
@@ -131,12 +134,20 @@ void Lifecycle::note_death(Thread& thread, int status) {
   for (Thread& other : jobs_.threads)
     if (other.parent_id == thread.id) other.parent_id = 0;
   jobs_.timers.forget(jobs_.ids.virtual_id(thread.id));
+  if (thread.group->is_guest) {
+    jobs_.step.guest_ended = exit_text(status);
+    return;
+  }
   // A wrapper may leave the real program running in the background.
   const bool others_live = std::any_of(jobs_.threads.begin(), jobs_.threads.end(),
                                        [](const Thread& other) { return other.is_alive(); });
   const std::string& command = thread.group->command;
   const bool daemon_crashed = jobs_.is_server && thread.parent_id == 0 && is_crash(status);
-  if (others_live && !daemon_crashed && (command.empty() || status == 0)) return;
+  if (others_live && !daemon_crashed && (command.empty() || status == 0)) {
+    if (jobs_.is_server && is_crash(status) && WTERMSIG(status) != thread.group->signal_from_other)
+      jobs_.step.crashes.push_back(thread.group->name + ", which " + exit_text(status));
+    return;
+  }
   jobs_.step.state = Step::State::exited;
   jobs_.step.reason = exit_text(status);
   if (!jobs_.command.companions.empty() && !command.empty())

@@ -76,6 +76,20 @@ void appear_as_ordinary_user() {
   _exit(EXIT_FAILURE);
 }
 
+struct IpcObject {
+  int call, id;  // the call has created it
+};
+
+// The program may have removed some of them already.
+void remove_ipc_objects(std::string_view objects) {
+  for (IpcObject one{}; objects.size() >= sizeof one; objects.remove_prefix(sizeof one)) {
+    std::memcpy(&one, objects.data(), sizeof one);
+    if (one.call == SYS_shmget) shmctl(one.id, IPC_RMID, nullptr);
+    if (one.call == SYS_semget) semctl(one.id, 0, IPC_RMID);
+    if (one.call == SYS_msgget) msgctl(one.id, IPC_RMID, nullptr);
+  }
+}
+
 }  // namespace
 
 // Runs in the new process. A host with lower hard limits shows those.
@@ -153,18 +167,11 @@ void InventedMachine::create_ipc_object(Thread& thread) {
   const auto own = static_cast<std::uint64_t>(jobs_.ids.first_real_id());
   if (thread.int_argument(0) != IPC_PRIVATE)
     call.argument(0) = mix_seed(own, static_cast<unsigned>(thread.argument(0))) >> 33 | 1;
+  if (!ipc_cleaner_) ipc_cleaner_.emplace(remove_ipc_objects);
   const long id = jobs_.execution.attempt_as(thread, call);
-  if (id >= 0) ipc_objects_.emplace_back(call.call(), static_cast<int>(id));
+  const IpcObject object{static_cast<int>(call.call()), static_cast<int>(id)};
+  if (id >= 0) ipc_cleaner_->note({reinterpret_cast<const char*>(&object), sizeof object});
   thread.answer(id);
-}
-
-// The program may have removed some of them already.
-void InventedMachine::remove_ipc_objects() const {
-  for (const auto& [call, id] : ipc_objects_) {
-    if (call == SYS_shmget) shmctl(id, IPC_RMID, nullptr);
-    if (call == SYS_semget) semctl(id, 0, IPC_RMID);
-    if (call == SYS_msgget) msgctl(id, IPC_RMID, nullptr);
-  }
 }
 
 }  // namespace lockstep::sim::supervisor

@@ -2,9 +2,9 @@
 #pragma once
 #ifdef __x86_64__
 
-#include <utility>
-#include <vector>
+#include <optional>
 
+#include "sim/hosted/supervisor/cleaner.hpp"
 #include "sim/hosted/supervisor/program_state.hpp"
 
 namespace lockstep::sim::supervisor {
@@ -16,13 +16,12 @@ class InventedMachine {
   static void add_machine_calls(CallTable& table);
   static void add_unsupported_calls(CallTable& table);
   void enter_machine() const;
-  void remove_ipc_objects() const;
 
  private:
   void create_ipc_object(Thread& thread);
 
   Jobs& jobs_;
-  std::vector<std::pair<long, int>> ipc_objects_;  // the call that made each, and its id
+  std::optional<Cleaner> ipc_cleaner_;
 };
 
 }  // namespace lockstep::sim::supervisor

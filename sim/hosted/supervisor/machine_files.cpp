@@ -136,8 +136,9 @@ bool MachineFiles::redirect_path(Thread& thread) {
   if (jobs_.facts != nullptr) {
     const bool opens = number == SYS_open || number == SYS_openat;
     const std::string first = name < parts.size() ? parts[name] : "";
-    const auto content =
-        owner ? process_file(*owner, joined_path(parts, name)) : machine_file(path);
+    const auto content = first == "net" && owner ? machine_file("/proc" + joined_path(parts, name))
+                         : owner                 ? process_file(*owner, joined_path(parts, name))
+                                                 : machine_file(path);
     if (content && opens) {
       open_invented_file(thread, *content, thread.argument(index + 1));
       return true;
@@ -146,6 +147,8 @@ bool MachineFiles::redirect_path(Thread& thread) {
     const bool is_own = owner && is_among(first, {"exe", "cwd", "root", "fd", "maps", "cmdline",
                                                   "environ", "comm", "mem", "coredump_filter"});
     if (parts[0] != "etc" && !content && !lists_host && !is_own) {
+      // Crash handlers read the files of their own process, so these explain no failure.
+      if (!owner) jobs_.step.gaps.insert("looks for " + given + ", which is not simulated");
       thread.answer(-ENOENT);
       return true;
     }
@@ -177,6 +180,8 @@ void MachineFiles::open_invented_file(Thread& thread, const std::string& content
 std::optional<std::string> MachineFiles::machine_file(const std::string& path) {
   for (const auto& [name, content] : fixed_machine_files)
     if (path == name) return content;
+  if (constexpr std::string_view tables = "/proc/net/"; path.starts_with(tables) && jobs_.network)
+    return jobs_.network->table(path.substr(tables.size()));
   const long uptime =
       timespec_of(jobs_.clocks.origin_of(CLOCK_BOOTTIME) + jobs_.now.since_start()).tv_sec;
   std::uint64_t machine = 0;

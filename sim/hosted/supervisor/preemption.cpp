@@ -69,7 +69,7 @@ std::int64_t Preemptions::pass_readings(const Thread& thread, std::int64_t most,
                                         Random& random) const {
   if (preemption_.never() || !has_siblings(thread)) return std::max<std::int64_t>(most, 0);
   std::int64_t count = 0;
-  for (Instant at = jobs_.now; count < most; ++count, at = at + reading_time) {
+  for (Instant at = jobs_.now; count < most; ++count, at = at + jobs_.clocks.time_of_reading(at)) {
     if (at >= next_preemption_ && draw_preemption(SYS_clock_gettime, preemption_, random)) break;
   }
   return count;

@@ -9,10 +9,12 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "core/base/check.hpp"
 #include "core/base/ratio.hpp"
 #include "core/base/time.hpp"
 
@@ -58,6 +60,14 @@ struct Step {
   // What the simulation does not cover, as predicates such as "calls io_setup, which is not
   // supported". A process reports each text once.
   std::vector<std::string> unmodelled = {};
+  bool is_at_limit = false;  // it is stuck because of a limit of Lockstep, not in an endless loop
+  // The processes of a server that have crashed without ending the program, as in "python3, which
+  // was killed by signal 11".
+  std::vector<std::string> crashes = {};
+  std::optional<std::string> guest_ended = {};  // how the command of start_guest() has ended
+  std::uint64_t calls = 0;                      // that were intercepted
+  // What is missing but rarely missed. It is reported only as the likely cause of a failure.
+  std::set<std::string> gaps = {};
 };
 
 // The destructor kills the program and every process that the program started.
@@ -66,6 +76,11 @@ class Process {
   virtual ~Process() = default;
   // REQUIRES: all earlier steps left the program running.
   virtual Step step(Instant now, std::string_view input) = 0;
+  // Starts a command beside a server, on its machine. Its end does not end the program.
+  // REQUIRES: the program is a server, and no earlier guest is running.
+  virtual void start_guest(const std::vector<std::string>& /*arguments*/) {
+    check(false, "only a server has guests");
+  }
 };
 
 // Why this host cannot run programs in virtual time, or nothing if it can.

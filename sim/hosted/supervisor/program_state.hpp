@@ -21,6 +21,7 @@ using Handler = Supervisor::Handler;
 struct ThreadDied {};
 struct Stuck {
   std::string reason;
+  bool is_at_limit = true;  // of Lockstep; otherwise the program seems to be in an endless loop
 };
 
 // How much a call counts towards a pause.

@@ -45,8 +45,10 @@ Step Scheduler::step(Instant now, std::string_view input) {
     jobs_.streams.drain(jobs_.step);
     jobs_.step.state = Step::State::stuck;
     jobs_.step.reason = stuck.reason;
+    jobs_.step.is_at_limit = stuck.is_at_limit;
   }
   jobs_.waits.end_step();
+  jobs_.step.calls = jobs_.calls_in_step;
   return std::exchange(jobs_.step, {});
 }
 
@@ -143,10 +145,8 @@ int Scheduler::run_to_next_stop(Thread& thread, int signal) {
     thread.set(thread.registers().returning(jobs_.ids.virtual_id(std::exchange(thread.forked, 0))));
   }
   if (!thread.retrying) ++jobs_.changes;
-  jobs_.readings.grant_readings(thread);
   jobs_.go_streams.renew_offers(thread);
-  thread.resume(signal);
-  int status = jobs_.execution.await_stop(thread);
+  int status = jobs_.spin_loops.run(thread, signal);
   for (; thread.preempted && jobs_.go_streams.is_in_diversion(thread);
        status = jobs_.execution.await_stop(thread)) {
     if (status >> 16 != PTRACE_EVENT_STOP) break;
@@ -274,7 +274,8 @@ void Scheduler::check_responsive(Instant now) {
   jobs_.step.may_be_stuck = true;
   if (!unresponsive_since_) unresponsive_since_ = now;
   if (now - *unresponsive_since_ > jobs_.command.cpu_limit)
-    throw Stuck{"computed for " + to_text(jobs_.command.cpu_limit) + " without reading its input"};
+    throw Stuck{"computed for " + to_text(jobs_.command.cpu_limit) + " without reading its input",
+                false};
 }
 
 }  // namespace lockstep::sim::supervisor

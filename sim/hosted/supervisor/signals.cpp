@@ -36,6 +36,10 @@ void Signals::send_signal(Thread& thread) {
     }
     if (found && signal == SIGSTOP) return thread.answer(0);
   }
+  for (const Thread& other : jobs_.threads) {
+    if (other.process_id != thread.process_id && is_target(thread, other))
+      other.group->signal_from_other = signal;
+  }
   const long result = two_ids ? jobs_.ids.attempt_with_real_ids(thread, {0, 1})
                               : jobs_.ids.attempt_with_real_ids(thread, {0});
   thread.answer(result);

@@ -109,9 +109,11 @@ Supervisor::Supervisor(const Command& command, const VirtualHost& host)
     jobs_->starter.start_command(command, arguments, &arguments == &command.companions.back());
 }
 
-Supervisor::~Supervisor() {
-  jobs_->lifecycle.kill_all();
-  jobs_->machine.remove_ipc_objects();
+Supervisor::~Supervisor() { jobs_->lifecycle.kill_all(); }
+
+void Supervisor::start_guest(const std::vector<std::string>& arguments) {
+  jobs_->starter.start_command(jobs_->command, arguments, true);
+  jobs_->threads.back().group->is_guest = true;
 }
 
 Step Supervisor::step(Instant now, std::string_view input) {
@@ -130,7 +132,7 @@ void Starter::start_command(Command command, const std::vector<std::string>& arg
     fix_process_settings();
     install_filter();
   };
-  const pid_t id = jobs_.streams.launch(command, prepare, is_last);
+  const pid_t id = jobs_.streams.launch(command, prepare, is_last && !jobs_.is_server);
   prepared.writer = Descriptor();
   for (char byte = 0; ::read(prepared.reader.get(), &byte, 1) < 0 && errno == EINTR;) continue;
   constexpr long options = PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEEXEC |

@@ -74,6 +74,7 @@ void Timers::alarm(Thread& thread) {
   Timer& timer = timers_[{jobs_.ids.virtual_id(thread.process_id), Timer::Kind::alarm, which}];
   timer.event.sigev_notify = which == ITIMER_REAL ? SIGEV_SIGNAL : SIGEV_NONE;
   timer.event.sigev_signo = SIGALRM;
+  timer.counts_computing = which != ITIMER_REAL;
   if (number == SYS_alarm) {
     const itimerspec once{{}, {static_cast<unsigned>(thread.argument(0)), 0}};
     const timespec left = set_timer(timer, once, false).it_value;
@@ -96,8 +97,17 @@ void Timers::create_posix_timer(Thread& thread) {
   timer.clock = thread.int_argument(0);
   timer.event.sigev_signo = SIGALRM;
   if (thread.argument(1) != 0) timer.event = thread.read<sigevent>(thread.argument(1));
+  timer.counts_computing = timer.clock < 0 || timer.clock == CLOCK_PROCESS_CPUTIME_ID ||
+                           timer.clock == CLOCK_THREAD_CPUTIME_ID;
+  if (timer.counts_computing) timer.event.sigev_notify = SIGEV_NONE;
   thread.write(thread.argument(2), id);
   thread.answer(0);
+}
+
+bool Timers::counts_computing_of(pid_t process) const {
+  return std::any_of(timers_.begin(), timers_.end(), [&](const auto& one) {
+    return std::get<0>(one.first) == process && one.second.counts_computing && one.second.deadline;
+  });
 }
 
 void Timers::create_timer_file(Thread& thread) {

@@ -22,6 +22,7 @@ class Timers {
     std::optional<Instant> deadline;
     Duration interval;
     bool on_wall_clock = false;
+    bool counts_computing = false;  // which takes no virtual time, so it never fires
   };
 
   explicit Timers(Jobs& jobs) : jobs_(jobs) {}
@@ -35,6 +36,7 @@ class Timers {
   void forget(pid_t process);       // by its virtual id
   void follow_jump(Duration jump);  // of the wall clock
   [[nodiscard]] std::optional<Instant> next_deadline() const;
+  [[nodiscard]] bool counts_computing_of(pid_t process) const;  // by its virtual id
 
  private:
   itimerspec set_timer(Timer& timer, const std::optional<itimerspec>& setting, bool absolute);

@@ -10,6 +10,7 @@
 
 #include <cerrno>
 #include <cstdlib>
+#include <string_view>
 
 #include "sim/hosted/supervisor/launch.hpp"
 
@@ -61,6 +62,20 @@ Registers Tracee::registers() const {
 void Tracee::set(const Registers& registers) const { request(PTRACE_SETREGS, id, &registers); }
 void Tracee::resume(int signal) const { request(PTRACE_CONT, id, long{signal}); }
 void Tracee::resume_until_call() const { request(PTRACE_SYSCALL, id, 0L); }
+void Tracee::resume_for_one_instruction() const { request(PTRACE_SINGLESTEP, id, 0L); }
+
+std::uint64_t Tracee::hash_of_registers() const {
+  constexpr unsigned long long flags_of_debuggers = 0x10100;
+  Registers general = registers();
+  general.eflags &= ~flags_of_debuggers;
+  user_fpregs_struct floating{};
+  request(PTRACE_GETFPREGS, id, &floating);
+  const auto hash = [](const auto& bytes) {
+    return std::hash<std::string_view>()({reinterpret_cast<const char*>(&bytes), sizeof bytes});
+  };
+  return hash(general) ^ hash(floating.xmm_space) ^ hash(floating.st_space);
+}
+
 void Tracee::interrupt() const { request(PTRACE_INTERRUPT, id, 0L); }
 
 pid_t Tracee::new_child() const {

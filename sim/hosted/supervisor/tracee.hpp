@@ -41,6 +41,9 @@ struct Tracee {
   void set(const Registers& registers) const;
   void resume(int signal = 0) const;
   void resume_until_call() const;  // until the next entry to or exit from any system call
+  void resume_for_one_instruction() const;
+  // Of all registers, those for floating-point numbers too.
+  [[nodiscard]] std::uint64_t hash_of_registers() const;
   // Makes the thread stop before it next runs in user mode. A system call that would block in the
   // meantime returns early, as if a signal had arrived.
   void interrupt() const;

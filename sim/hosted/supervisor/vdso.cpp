@@ -78,15 +78,19 @@ struct VdsoImage {
   Elf64_Versym symbol_versions[5] = {0, 2, 2, 2, 2};
   Names names;
 
-  alignas(2048) unsigned char clock_gettime[65] = {
+  alignas(2048) unsigned char clock_gettime[80] = {
       0x83, 0xff, 0x0c,                          // cmp edi, 12
-      0x73, 0x34,                                // jae slow
+      0x73, 0x43,                                // jae slow
       0x48, 0x8d, 0x0d, 0xf4, 0x07, 0x00, 0x00,  // lea rcx, [clock_gettime + 2048]
-      0x48, 0x8b, 0x41, 0x10,                    // mov rax, [rcx + reading_time]
+      0x48, 0xff, 0x49, 0x08,                    // dec qword [rcx + limit]
+      0x78, 0x36,                                // js slow
+      0x69, 0x11, 0x47, 0x86, 0xc8, 0x61,        // imul edx, [rcx + now], 0x61c88647
+      0xc1, 0xea, 0x17,                          // shr edx, 23
+      0x48, 0x23, 0x51, 0x78,                    // and rdx, [rcx + spread]
+      0x48, 0x03, 0x51, 0x10,                    // add rdx, [rcx + reading_time]
+      0x48, 0x89, 0xd0,                          // mov rax, rdx
       0x48, 0x0f, 0xc1, 0x01,                    // xadd [rcx + now], rax
-      0x48, 0x3b, 0x41, 0x08,                    // cmp rax, [rcx + limit]
-      0x7d, 0x1f,                                // jge slow
-      0x48, 0x03, 0x41, 0x10,                    // add rax, [rcx + reading_time]
+      0x48, 0x01, 0xd0,                          // add rax, rdx
       0x89, 0xff,                                // mov edi, edi
       0x48, 0x03, 0x44, 0xf9, 0x18,              // add rax, [rcx + origins + 8 * rdi]
       0x48, 0x99,                                // cqo
@@ -113,7 +117,7 @@ struct VdsoImage {
       0x74, 0x1f,                    // jz slow
       0x48, 0x89, 0xfe,              // mov rsi, rdi
       0x31, 0xff,                    // xor edi, edi
-      0xe8, 0xa3, 0xff, 0xff, 0xff,  // call clock_gettime
+      0xe8, 0x94, 0xff, 0xff, 0xff,  // call clock_gettime
       0x48, 0x8b, 0x46, 0x08,        // mov rax, [rsi + tv_nsec]
       0x31, 0xd2,                    // xor edx, edx
       0xb9, 0xe8, 0x03, 0x00, 0x00,  // mov ecx, 1000
@@ -130,7 +134,7 @@ struct VdsoImage {
       0x49, 0x89, 0xf8,              // mov r8, rdi
       0x48, 0x89, 0xe6,              // mov rsi, rsp
       0x31, 0xff,                    // xor edi, edi
-      0xe8, 0x75, 0xff, 0xff, 0xff,  // call clock_gettime
+      0xe8, 0x66, 0xff, 0xff, 0xff,  // call clock_gettime
       0x48, 0x8b, 0x04, 0x24,        // mov rax, [rsp]
       0x48, 0x83, 0xc4, 0x18,        // add rsp, 24
       0x4d, 0x85, 0xc0,              // test r8, r8
@@ -143,9 +147,9 @@ struct VdsoImage {
 // The machine code relies on this layout. The clock has a page of its own, because processors are
 // slow to write to a page with code.
 static_assert(offsetof(VdsoImage, clock_gettime) == 2048 && sizeof(VdsoImage) == 4096);
-static_assert(offsetof(VdsoImage, gettimeofday) == 2121 && offsetof(VdsoImage, time) == 2170);
+static_assert(offsetof(VdsoImage, gettimeofday) == 2136 && offsetof(VdsoImage, time) == 2185);
 static_assert(offsetof(Vdso::Clock, limit) == 8 && offsetof(Vdso::Clock, reading_time) == 16 &&
-              offsetof(Vdso::Clock, origins) == 24 && sizeof(Vdso::Clock::origins) == 12 * 8);
+              offsetof(Vdso::Clock, origins) == 24 && offsetof(Vdso::Clock, spread) == 120);
 
 }  // namespace
 

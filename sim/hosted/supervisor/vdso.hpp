@@ -14,12 +14,13 @@ namespace lockstep::sim::supervisor {
 
 class Vdso {
  public:
-  // In nanoseconds. clock_gettime() adds `reading_time` to `now`, and returns the sum plus the
-  // clock's origin. If `now` had already reached `limit`, it makes the system call instead.
+  // In nanoseconds. clock_gettime() adds the time of one reading to `now`, and returns the sum plus
+  // the clock's origin. It counts `limit` down, and below 0 it makes the system call instead.
   struct Clock {
     std::atomic<std::int64_t> now;
     std::int64_t limit, reading_time;
     std::array<std::int64_t, CLOCK_TAI + 1> origins;  // by clock id
+    std::int64_t spread;  // a mask for the hash of `now` that is added to `reading_time`
   };
 
   Vdso();

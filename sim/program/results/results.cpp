@@ -18,6 +18,7 @@
 #include "sim/program/results/crate.hpp"
 #include "sim/program/results/keep_inputs.hpp"
 #include "sim/program/results/metrics.hpp"
+#include "sim/program/results/program_logs.hpp"
 #include "sim/program/results/samples.hpp"
 #include "sim/program/results/stamps.hpp"
 #include "sim/program/results/utilisation_files.hpp"
@@ -54,8 +55,9 @@ bool takes_a_file(const fs::path& folder) {
   return close(file) == 0 && written;
 }
 
-// What each whole program printed, with the virtual time before each line.
-void write_program_logs(const RunFolder& folder, const std::vector<TraceLine>& lines) {
+}  // namespace
+
+bool write_program_logs(const RunFolder& folder, const std::vector<TraceLine>& lines) {
   std::map<NodeId, std::string> logs;
   for (const ProgramEvent& event : read_program_events(lines)) {
     if (event.kind == ProgramEvent::Kind::log)
@@ -64,9 +66,8 @@ void write_program_logs(const RunFolder& folder, const std::vector<TraceLine>& l
   if (!logs.empty()) require_writable(folder.partial() / "node-logs");
   for (const auto& [node, log] : logs)
     folder.write("node-logs/" + display_name(node) + ".log", log);
+  return !logs.empty();
 }
-
-}  // namespace
 
 void require_writable(const fs::path& folder) {
   std::error_code error;

@@ -15,6 +15,7 @@
 #include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/terminal.hpp"
 #include "sim/program/results/judged_file.hpp"
+#include "sim/program/results/program_logs.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/program/results/samples.hpp"
 #include "sim/program/results/utilisation_files.hpp"
@@ -26,6 +27,7 @@
 #include "sim/program/run/twice.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/ignored_rules.hpp"
+#include "sim/scenario/program_files.hpp"
 #include "sim/world/declared_checks.hpp"
 #include "sim/world/evidence.hpp"
 #include "sim/world/trace/json_text.hpp"
@@ -202,6 +204,35 @@ void print_json_summary(const RunFlags& flags, const RunRecord& record, const st
   fmt::print("{}\n", json_text(summary));
 }
 
+void open_folder(const RunFlags& flags, const Scenario& scenario,
+                 std::optional<RunFolder>& folder) {
+  const HoldsInterrupts held;  // no folder without a note that names it
+  folder.emplace(flags.out, scenario);
+  announce_on_interrupt(
+      fmt::format("\nlockstep: interrupted; the results in {} are incomplete and may be deleted\n",
+                  folder->partial().string()));
+}
+
+// Of servers whose run is refused. The folder keeps its suffix .partial.
+void keep_logs(const RunFlags& flags, const Scenario& scenario, const Recording& recording) {
+  if (recording.lines().empty()) return;
+  RunFolder folder(flags.out, scenario);
+  if (!write_program_logs(folder, recording.lines())) return folder.abandon();
+  fmt::print(stderr, "logs: {}\n", (folder.partial() / "node-logs").string());
+}
+
+void print_story(const RunFlags& flags, const RunRecord& record, const std::string& path) {
+  print_timeline(*record.scenario, *record.recording, *record.outcome);
+  fmt::print("judged: {}\n", evidence_of(*record.outcome).text());
+  fmt::print("{}", record.outcome->checks.judged_line());
+  fmt::print("{}", bottleneck_line(*record.scenario, *record.outcome));
+  if (!path.empty()) fmt::print("report: {}/report.html\n", path);
+  if (!record.recording->complete()) {
+    fmt::print("the trace keeps the first {} of {} steps in full; --trace-steps keeps more\n",
+               flags.trace_steps, record.recording->steps_total());
+  }
+}
+
 int run(const RunFlags& flags) {
   const Scenario scenario = flags.scenario.load();
   const bool simulated = flags.on == "simulator";
@@ -211,12 +242,13 @@ int run(const RunFlags& flags) {
   const FabricKind kind = flags.scenario.kind();
   const auto debugger = simulated ? debugger_for(scenario, flags.break_at) : nullptr;
   std::optional<RunFolder> folder;
-  if (!flags.no_write) {
-    const HoldsInterrupts held;  // no folder without a note that names it
-    folder.emplace(flags.out, scenario);
-    announce_on_interrupt(fmt::format(
-        "\nlockstep: interrupted; the results in {} are incomplete and may be deleted\n",
-        folder->partial().string()));
+  // A run of servers gets its folder at the end, so that an interrupted one leaves nothing behind.
+  const bool writes_late = !flags.no_write && simulated && runs_programs(*scenario.format);
+  if (writes_late) {
+    require_writable(std::filesystem::path(flags.out) / name_of_results(scenario));
+    announce_on_interrupt("\nlockstep: interrupted\n");
+  } else if (!flags.no_write) {
+    open_folder(flags, scenario, folder);
   }
   Recording recording(flags.trace_steps);
   RunOptions options;
@@ -237,7 +269,7 @@ int run(const RunFlags& flags) {
   RunRecord record{&scenario, &outcome, &recording, std::string(name_of(kind)), {}, 0, {}};
   record.command = flags.scenario.repeating("run");
   std::optional<judging::HistoryKeeper> judged;
-  if (folder) judged.emplace();
+  if (!flags.no_write) judged.emplace();
   try {
     outcome = simulated ? execute(scenario, kind, options)
                         : run_on_real_nodes(flags, program, *folder, options.listener, record);
@@ -246,8 +278,10 @@ int run(const RunFlags& flags) {
     const bool has_logs =
         flags.on_lockstepd != nullptr && std::filesystem::exists(folder->partial() / "nodes");
     if (folder && !has_logs) folder->abandon();
+    if (writes_late) keep_logs(flags, scenario, recording);
     throw;
   }
+  if (writes_late) open_folder(flags, scenario, folder);
   const std::chrono::duration<double> wall = std::chrono::steady_clock::now() - start;
   record.wall_seconds = wall.count();
   if (simulated) note_idle_faults(scenario, outcome);
@@ -268,17 +302,7 @@ int run(const RunFlags& flags) {
     print_json_summary(flags, record, path, options.listener ? &recording : nullptr);
     return code;
   }
-  if (!flags.quiet) {
-    print_timeline(scenario, recording, outcome);
-    fmt::print("judged: {}\n", evidence_of(outcome).text());
-    fmt::print("{}", outcome.checks.judged_line());
-    fmt::print("{}", bottleneck_line(scenario, outcome));
-    if (!path.empty()) fmt::print("report: {}/report.html\n", path);
-    if (!recording.complete()) {
-      fmt::print("the trace keeps the first {} of {} steps in full; --trace-steps keeps more\n",
-                 flags.trace_steps, recording.steps_total());
-    }
-  }
+  if (!flags.quiet) print_story(flags, record, path);
   print_verdict(flags, record, differs);
   return code;
 }

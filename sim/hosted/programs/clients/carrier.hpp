@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "sim/check/judging/send_times.hpp"
@@ -32,6 +33,7 @@ struct ClientContext {
   std::vector<Violation> violations = {};      // the first of each of the program's own rules
   std::map<std::uint64_t, NodeId> asked = {};  // by the operation's id
   std::vector<judging::SendTime> send_times = {};
+  std::set<std::size_t> final_places = {};  // in the history, of all rounds
 };
 
 class Carrier {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <set>
 
 #include "core/base/random.hpp"
 #include "core/text/to_text.hpp"
@@ -48,7 +49,8 @@ class SequentialClient final : public Client {
     server_ = by_distance_.front();
   }
 
-  void invoke(Instant now, const HistoryOperation& operation, bool is_final) override {
+  void invoke(Instant now, const HistoryOperation& operation) override {
+    const bool is_final = context_.final_places.contains(operation.id - 1);
     // A script's author wants each operation to be sent, whereas a load must not pile up.
     const bool is_script = workload_.operations == std::uint64_t{0};
     const Instant expires = now + (is_script ? workload_.timeout : workload_.attempt_timeout);
@@ -175,32 +177,83 @@ class ClientsOfRun final : public Clients {
   ClientsOfRun(const Scenario& scenario, const Settings& settings, const Hosts& hosts)
       : context_{scenario, *settings.client, hosts, ports_for_clients(scenario, settings),
                  key_type_of(scenario.workload)},
-        final_phase_(*settings.client,
-                     scenario.expect.recovers_within.value_or(settings.recovery_timeout)) {}
+        patience_(scenario.expect.recovers_within.value_or(settings.recovery_timeout)) {
+    begin_round();
+  }
 
   std::unique_ptr<Client> make(NodeId id, ClientHost& host, std::uint64_t seed) override {
     return std::make_unique<SequentialClient>(context_, final_attempt_, id, host, seed);
   }
 
-  std::vector<Operation> final_operations(const std::vector<HistoryOperation>& history) override {
-    const auto attempt = final_phase_.next(history);
-    if (!attempt) return {};
-    final_attempt_ = *attempt;
-    return {attempt->operation};
+  std::vector<std::string> keys() const override {
+    const Workload& workload = context_.scenario.workload;
+    const auto is_checked = [&](const std::string& verb) {
+      return is_standard_operation(verb) || is_transaction(context_.settings, verb);
+    };
+    if (!context_.settings.offers("get") ||
+        std::ranges::none_of(verbs_of_workload(workload), is_checked))
+      return {};
+    std::set<std::string> keys;
+    const std::size_t count = context_.settings.reads_first_contents ? workload.keys : 1;
+    for (std::size_t key = 1; key <= count && workload.operations != std::uint64_t{0}; ++key)
+      keys.insert(fmt::format("k{}", key));
+    for (const Operation& line : workload.script) {
+      if (is_standard_operation(line.verb)) keys.insert(line.key);
+      if (!is_transaction(context_.settings, line.verb)) continue;
+      const auto steps = parse_steps(line.value);
+      for (const HistoryOperation::Part& step : steps.value()) keys.insert(step.key);
+    }
+    return {keys.begin(), keys.end()};
   }
 
-  void judge(const std::vector<HistoryOperation>& history, std::size_t first_final,
-             Instant healthy_since, Instant now, const RunOptions& options,
-             std::vector<Violation>& violations, Outcome& outcome) override {
+  std::vector<Operation> writes_behind(const HistoryOperation& read) const override {
+    if (!read.found) return {};
+    const KeyType type = context_.key_type;
+    std::vector<Operation> writes;
+    for (const Json& value :
+         type == KeyType::set ? Json::parse(*read.found) : Json::array({*read.found})) {
+      Operation& write = writes.emplace_back();
+      write.verb = type == KeyType::set ? "add" : type == KeyType::list ? "append" : "put";
+      write.key = read.key;
+      write.value = value.get<std::string>();
+    }
+    return writes;
+  }
+
+  std::optional<Operation> final_operation(const std::vector<HistoryOperation>& history) override {
+    if (!first_final_) first_final_ = history.size();
+    const auto attempt = endings_.back().next(history);
+    if (!attempt) return std::nullopt;
+    final_attempt_ = *attempt;
+    context_.final_places.insert(history.size());
+    return attempt->operation;
+  }
+
+  bool has_recovered(const std::vector<HistoryOperation>& history) const override {
+    return !endings_.back().failure() && endings_.back().disputed_keys(history).empty();
+  }
+
+  void begin_round() final {
+    endings_.emplace_back(context_.settings, patience_);
+    first_final_.reset();
+  }
+
+  void judge(const std::vector<HistoryOperation>& history, Instant healthy_since, Instant now,
+             const RunOptions& options, std::vector<Violation>& violations,
+             Outcome& outcome) override {
     std::vector<HistoryOperation> sent = history;
     judging::start_when_sent(sent, context_.send_times);
-    judge_client_history(context_, {sent, history, first_final, final_phase_, healthy_since, now},
-                         options.search_steps, violations, outcome);
+    judge_client_history(
+        context_,
+        {sent, history, first_final_.value_or(history.size()), endings_, healthy_since, now},
+        options.search_steps, violations, outcome);
   }
 
  private:
   ClientContext context_;
-  FinalPhase final_phase_;
+  Duration patience_;
+  std::deque<FinalPhase> endings_;          // of each round so far
+  std::optional<std::size_t> first_final_;  // of the latest round
   FinalPhase::Attempt final_attempt_;
 };
 

@@ -8,6 +8,7 @@
 #include <span>
 
 #include "core/text/to_text.hpp"
+#include "sim/check/first_contents.hpp"
 #include "sim/check/judging/judge.hpp"
 #include "sim/check/operations.hpp"
 #include "sim/hosted/programs/clients/judged.hpp"
@@ -42,12 +43,21 @@ struct SuccessCount {
   }
 };
 
+std::vector<std::size_t> places_of_reads(const FinalPhase& ending) {
+  std::vector<std::size_t> places;
+  for (const auto& [key, by_server] : ending.reads()) {
+    for (const auto& [server, place] : by_server) places.push_back(place);
+  }
+  return places;
+}
+
 class HistoryJudge {
  public:
   HistoryJudge(const ClientContext& context, const ClientHistory& history,
                std::vector<Violation>& violations, Outcome& outcome)
       : context_(context), history_(history), violations_(violations), outcome_(outcome) {
     for (const HistoryOperation& one : std::span(operations_).first(history.first_final)) {
+      if (is_first_contents(one) || context.final_places.contains(one.id - 1)) continue;
       total_.add(one);
       by_verb_[one.verb].add(one);
       if (is_standard_write(one.verb) ||
@@ -62,9 +72,10 @@ class HistoryJudge {
     for (const HistoryOperation& one : singles) keys[one.key].push_back(&one);
     std::map<std::uint64_t, const HistoryOperation*> lost;  // the read that lacks each write
     std::optional<Violation> unwritten;
-    for (const auto& [key, by_server] : final_.reads()) {
-      for (const auto& [server, place] : by_server) {
+    for (const FinalPhase& ending : history_.endings) {
+      for (const std::size_t place : places_of_reads(ending)) {
         const HistoryOperation& read = operations_[place];
+        const std::string& key = read.key;
         const FinalReadFindings findings = check_final_read(keys[key], read, is_set_);
         // The last overwrite would have replaced the writes before it anyway.
         for (auto write = findings.lost.rbegin(); write != findings.lost.rend(); ++write) {
@@ -173,9 +184,13 @@ class HistoryJudge {
     if (total_.ok == 0) return doubt(rules, "no operation succeeded", "check the client");
     const auto& failure = final_.failure();
     if (!failure) return doubt(rules, "the run ended early", "see the other reasons");
-    doubt(rules, "a final read kept failing (" + operations_[failure->last].reason + ")",
-          template_lacks_absent() ? "add \"absent\": 404 to config.client.http.get"
-                                  : "raise config.recovery_timeout if the servers need longer");
+    const std::string& reason = operations_[failure->last].reason;
+    const char* const remedy =
+        !template_lacks_absent() ? "raise config.recovery_timeout if the servers need longer"
+        : reason.find(": status 404 ") != std::string::npos
+            ? "add \"absent\": 404 to config.client.http.get"
+            : "correct 'value' in config.client.http.get, or describe this reply in 'absent'";
+    doubt(rules, "a final read kept failing (" + reason + ")", remedy);
   }
 
   // The server has answered the final read, but the client cannot interpret the answer.
@@ -214,6 +229,8 @@ class HistoryJudge {
       const std::string& value, const HistoryOperation& read,
       const std::vector<const HistoryOperation*>& of_key) const {
     std::string cause = "which no client wrote";
+    if (!context_.settings.reads_first_contents)
+      cause += "; if the store starts with it, set config.client.first_contents to \"read\"";
     for (const HistoryOperation* one : of_key) {
       if (one->outcome != HistoryOperation::Outcome::failed || one->value.empty()) continue;
       if (one->is("append") ? value.find(one->value) != std::string::npos : value == one->value)
@@ -232,14 +249,18 @@ class HistoryJudge {
                               : write.is("add") || write.is("append")
                                   ? "lacks it"
                                   : "found the older " + in_quotes(*read.found);
-    violations_.push_back(
-        {"lost write",
-         fmt::format("{}{} through {} was acknowledged at {}, but {} {}; {} of {} acknowledged "
-                     "writes lost",
-                     named(write), write.is("add") ? " \"" + write.value + "\"" : "",
-                     display_name(node_of(write)), to_text(write.returned), read_text(read), found,
-                     lost.size(), writes_.ok),
-         node_of(read), read.returned});
+    const std::string origin =
+        is_first_contents(write)
+            ? fmt::format("{} held {} at first", write.key, in_quotes(write.value))
+            : fmt::format("{}{} through {} was acknowledged at {}", named(write),
+                          write.is("add") ? " \"" + write.value + "\"" : "",
+                          display_name(node_of(write)), to_text(write.returned));
+    // The writes of the first contents and of earlier rounds' endings can be lost too.
+    const auto acknowledged = std::max<std::uint64_t>(writes_.ok, lost.size());
+    violations_.push_back({"lost write",
+                           fmt::format("{}, but {} {}; {} of {} acknowledged writes lost", origin,
+                                       read_text(read), found, lost.size(), acknowledged),
+                           node_of(read), read.returned});
   }
 
   // Then the client is the more likely culprit, unless a fault came before the first read.
@@ -275,7 +296,7 @@ class HistoryJudge {
   Outcome& outcome_;
   const Scenario& scenario_ = context_.scenario;
   const std::vector<HistoryOperation>& operations_ = history_.operations;
-  const FinalPhase& final_ = history_.final_phase;
+  const FinalPhase& final_ = history_.endings.back();
   const bool is_set_ = context_.key_type == KeyType::set;
   SuccessCount total_, writes_;  // without the final operations
   std::map<std::string, SuccessCount> by_verb_;

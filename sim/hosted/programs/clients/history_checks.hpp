@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <deque>
 #include <vector>
 
 #include "sim/hosted/programs/clients/carrier.hpp"
@@ -14,8 +15,8 @@ namespace lockstep::sim::programs {
 struct ClientHistory {
   const std::vector<HistoryOperation>& operations;  // each begins when it was sent
   const std::vector<HistoryOperation>& as_queued;
-  std::size_t first_final;
-  const FinalPhase& final_phase;
+  std::size_t first_final;                // of the last round
+  const std::deque<FinalPhase>& endings;  // of all rounds
   Instant healthy_since, ended;
 };
 

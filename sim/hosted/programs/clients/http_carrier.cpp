@@ -19,6 +19,12 @@ class HttpCarrier final : public Carrier {
   HttpCarrier(const ClientContext& context, ClientHost& host)
       : context_(context), templates_(context.settings.http), host_(host) {}
 
+  ~HttpCarrier() override {
+    for (const auto& [server, socket] : idle_) host_.transport().close(socket);
+  }
+  HttpCarrier(const HttpCarrier&) = delete;
+  HttpCarrier& operator=(const HttpCarrier&) = delete;
+
   void begin(const HistoryOperation& operation, ServerPort server) override {
     operation_ = operation;
     server_ = server;
@@ -156,7 +162,8 @@ class HttpCarrier final : public Carrier {
     }
     for (std::uint32_t number = 1; number <= context_.scenario.nodes; ++number) {
       const NodeId node(number);
-      if (authority == display_name(node) || authority == ip_text(context_.hosts.ip_of(node)))
+      if (context_.hosts.ip_named(in_lower_case(authority)) == context_.hosts.ip_of(node) ||
+          authority == ip_text(context_.hosts.ip_of(node)))
         return ServerPort{node, port};
     }
     return std::nullopt;

@@ -58,22 +58,6 @@ Json fill_json(const Json& json, const PlaceholderValues& values) {
   return filled;
 }
 
-std::optional<Json> follow_path(const Json& json, const std::vector<std::string>& path,
-                                std::size_t depth) {
-  if (depth == path.size()) return std::optional<Json>(std::in_place, json);
-  if (!json.is_structured()) return std::nullopt;
-  Json all = Json::array();
-  for (const auto& item : json.items()) {
-    if (item.key() == path[depth]) return follow_path(item.value(), path, depth + 1);
-    if (path[depth] != "*") continue;
-    const auto one = follow_path(item.value(), path, depth + 1);
-    if (!one) return std::nullopt;
-    all.push_back(*one);
-  }
-  if (path[depth] != "*") return std::nullopt;
-  return std::optional<Json>(std::in_place, std::move(all));
-}
-
 bool decode_in_place(const std::string& decoding, Json& json) {
   if (json.is_null()) return true;
   if (json.is_array()) {
@@ -113,8 +97,11 @@ ReplyPlace read_reply_place(const std::string& text, const Value& where) {
   }
   const std::string& source = words.front();
   if (source.starts_with('$')) {
-    place.path = split_at_any(source.substr(1), ".[]");
-    std::erase(*place.path, "");
+    place.path = JsonPath::parse(source);
+    if (!place.path)
+      where.fail("the path " + in_quotes(source) +
+                 " is malformed or not supported; use names, indexes, slices and *, as in "
+                 "$.items[1:].value");
   } else if (source.starts_with("header:") && !source.ends_with(':')) {
     place.header = in_lower_case(source.substr(source.find(':') + 1));
   } else if (source != "body") {
@@ -235,7 +222,7 @@ std::optional<Json> ReplyPlace::find_in(const HttpReply& reply) const {
   std::optional<Json> found;
   if (path) {
     const Json whole = Json::parse(reply.body, nullptr, false);
-    if (!whole.is_discarded()) found = follow_path(whole, *path, 0);
+    if (!whole.is_discarded()) found = path->find_in(whole);
   } else if (header.empty()) {
     found.emplace(reply.body);
   } else if (reply.headers.contains(header)) {

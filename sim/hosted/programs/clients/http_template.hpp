@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/hosted/programs/clients/http_reply.hpp"
+#include "sim/hosted/programs/clients/json_path.hpp"
 #include "sim/hosted/programs/clients/result.hpp"
 #include "sim/scenario/reader.hpp"
 
@@ -18,7 +19,7 @@ namespace lockstep::sim::programs {
 struct ReplyPlace {
   std::string text = "body";  // as the scenario has it
   std::string header = {};
-  std::optional<std::vector<std::string>> path = {};  // keys, indexes and "*"
+  std::optional<JsonPath> path = {};
   std::vector<std::string> decodings = {};
 
   // Nothing if the reply lacks it, or if it cannot be decoded.

@@ -2,6 +2,7 @@
 
 #include "sim/hosted/programs/clients/encodings.hpp"
 #include "sim/hosted/programs/clients/http_template.hpp"
+#include "sim/hosted/programs/clients/json_path.hpp"
 
 namespace lockstep::sim::programs {
 namespace {
@@ -38,6 +39,28 @@ TEST_CASE("http client: a reply is complete only with its last byte") {
       parse_http_reply("HTTP/1.1 204\r\nConnection: Close\r\n\r\n", false).keeps_connection);
   for (const char* bytes : {"-ERR", "HTTP/1.1 x\n", "HTTP/1.1 200\nContent-Length: -1\n\n"})
     CHECK(parse_http_reply(bytes, false).state == HttpReply::State::malformed);
+}
+
+TEST_CASE("http client: slices select what RFC 9535 says, and other selectors are refused") {
+  const Json json = Json::parse(R"({"a": [0, 1, 2, 3, 4, 5, 6], "b": [{"v": 1}, {"v": 2}]})");
+  for (const auto& [path, expected] :
+       std::map<std::string, std::string>{{"$.a[1:3]", "[1,2]"},
+                                          {"$.a[5:]", "[5,6]"},
+                                          {"$.a[1:5:2]", "[1,3]"},
+                                          {"$.a[5:1:-2]", "[5,3]"},
+                                          {"$.a[::-1]", "[6,5,4,3,2,1,0]"},
+                                          {"$.a[-2:]", "[5,6]"},
+                                          {"$.a[-99:1]", "[0]"},
+                                          {"$.a[9:]", "[]"},
+                                          {"$.a[::0]", "[]"},
+                                          {"$.a[-1]", "6"},
+                                          {"$.b[1:].v", "[2]"},
+                                          {"$.b[*].v", "[1,2]"}}) {
+    CAPTURE(path);
+    CHECK(JsonPath::parse(path).value().find_in(json).value().dump() == expected);
+  }
+  for (const char* path : {"$.a[?@>1]", "$.a[0,1]", "$.a[1:2:3:4]", "$.a[1:x]", "$.a[1"})
+    CHECK_FALSE(JsonPath::parse(path).has_value());
 }
 
 TEST_CASE("http client: the encodings are those of RFC 4648 and RFC 3986") {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sim/check/first_contents.hpp"
 #include "sim/check/judging/judge.hpp"
 #include "sim/hosted/programs/clients/transactions.hpp"
 #include "sim/scenario/promised_models.hpp"
@@ -40,7 +41,7 @@ judging::JudgedHistory judged_history(const ClientContext& context, const Client
   judging::JudgedHistory judged{.type = data_type_of(scenario.workload),
                                 .models = models_of_servers(context.settings, scenario)};
   std::set<std::size_t> last_reads;
-  for (const auto& [key, by_server] : history.final_phase.reads()) {
+  for (const auto& [key, by_server] : history.endings.back().reads()) {
     for (const auto& [server, place] : by_server) last_reads.insert(place);
   }
   NodeId unused(client_base + scenario.workload.clients);
@@ -57,13 +58,14 @@ judging::JudgedHistory judged_history(const ClientContext& context, const Client
     if (const auto asked = context.asked.find(one.id); asked != context.asked.end())
       one.server = asked->second;
     // The final operations go to every node, which a client with a session might never do.
-    if (place >= history.first_final) {
-      judged.facts[judged.operations.size()] = {.session = ++unused,
-                                                .is_unsettled = !last_reads.contains(place)};
+    if (context.final_places.contains(place) || is_first_contents(one)) {
+      judged.facts[judged.operations.size()] = {
+          .session = ++unused,
+          .is_unsettled = place >= history.first_final && !last_reads.contains(place)};
     }
     judged.operations.push_back(std::move(one));
   }
-  if (!history.final_phase.has_all_reads()) {
+  if (!history.endings.back().has_all_reads()) {
     judged.final_read_gap = "the final reads are incomplete; see the other reasons";
     judged.may_have_settled_late = true;
   }

@@ -13,6 +13,8 @@
 namespace lockstep::sim::programs {
 namespace {
 
+constexpr std::uint32_t most_first_keys = 10'000;
+
 std::vector<std::string> read_own_names(Reader& client, const std::string& key,
                                         std::vector<std::string> taken) {
   std::vector<std::string> names;
@@ -133,6 +135,9 @@ std::shared_ptr<const ClientSettings> read_client_settings(Reader& client, std::
   settings->routing = static_cast<ClientSettings::Routing>(
       client.choice("routing", {"failover", "fixed", "random"}, 0));
   settings->reads_each_node = client.choice("final_reads", {"each", "any"}, 0) == 0;
+  settings->reads_first_contents = client.choice("first_contents", {"empty", "read"}, 0) == 1;
+  if (settings->reads_first_contents && !settings->offers("get"))
+    client.fail("first_contents", "the client cannot read; add a template for 'get'");
   settings->min_success = client.ratio("min_success", settings->min_success);
   (void)client.take("command");  // so that it is suggested for a misspelt key
   client.finish();
@@ -140,6 +145,8 @@ std::shared_ptr<const ClientSettings> read_client_settings(Reader& client, std::
     client.fail("add 'http' with request templates, or 'command' with a client program");
   return settings;
 }
+
+bool reads_first_contents(const ClientSettings& client) { return client.reads_first_contents; }
 
 const Program* program_of(const ClientSettings& client) {
   return client.program ? &*client.program : nullptr;
@@ -163,6 +170,11 @@ void fit_workload(const ClientSettings& client, Scenario& scenario) {
           scenario.file, {}, "workload",
           fmt::format("'add' needs a set, and '{}' needs a string; use only one of them", verb));
     }
+  }
+  if (client.reads_first_contents && scenario.workload.keys > most_first_keys) {
+    throw ScenarioError(scenario.file, {}, "workload.keys",
+                        fmt::format("config.client.first_contents reads every key; use at most {}",
+                                    most_first_keys));
   }
   (void)models_of_servers(client, scenario);
   if (scenario.workload.connect == Connect::nearest &&

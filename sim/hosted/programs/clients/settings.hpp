@@ -22,6 +22,7 @@ struct ClientSettings {
   std::vector<NodeId> nodes;  // that serve clients; not empty
   Routing routing = Routing::failover;
   bool reads_each_node = true;
+  bool reads_first_contents = false;
   Ratio min_success{5, 100};
   bool is_careful = false;                     // the program is restarted only after a timeout
   std::vector<std::string> operations, rules;  // its own

@@ -9,6 +9,7 @@
 #include <filesystem>
 
 #include "sim/hosted/programs/disk/paths.hpp"
+#include "sim/hosted/programs/disk/scratch.hpp"
 
 namespace lockstep::sim::programs {
 
@@ -62,7 +63,7 @@ const std::map<long, FileCalls::Kind>& FileCalls::kinds() {
         {&FileCalls::translate, plain});
     add({SYS_faccessat, faccessat2, SYS_fchmodat, fchmodat2, SYS_fchownat},
         {&FileCalls::translate, at});
-    add({SYS_inotify_add_watch}, {&FileCalls::translate, {-1, 1}});
+    add({SYS_inotify_add_watch}, {&FileCalls::watch, {-1, 1}});
     return table;
   }();
   return all;
@@ -81,6 +82,7 @@ bool FileCalls::handle(Call& call) {
   tree_.set_time(call.now(), call.wall_clock());
   if (const auto waiting = waiting_.extract(call.thread().id); waiting && call.is_retry())
     return await_sync(call, waiting.mapped());
+  if (!call.is_retry()) pipe_readers_.erase(call.thread().id);
   return (this->*kind->second.handler)(call, kind->second);
 }
 
@@ -185,7 +187,30 @@ void FileCalls::report_change(Call& call, const Place& place) {
                    : "disk faults skip that file, and other nodes and later runs see it"));
 }
 
-bool FileCalls::refuse(Call& call, const Kind&) { return answer(call, -ENOSYS); }
+// Call this just before a change to the file, or to the names of the folder. Returns whether the
+// call has been blocked, so that a fault can strike first.
+bool FileCalls::waits_at_crash_point(Call& call, const File* file) {
+  const auto& stops = disk_.settings.stops_at_crash_point;
+  if (file == nullptr || file->in_memory || call.is_retry() || !stops || !stops()) return false;
+  call.block(call.now(), false);
+  return disk_.ends_step = true;
+}
+
+bool FileCalls::watch(Call& call, const Kind& kind) {
+  has_watchers_ = true;
+  return translate(call, kind);
+}
+
+// A change through the attic raises no event in the file's folder, but setting its time does.
+void FileCalls::tell_watchers(const std::string& path) const {
+  const std::array<timespec, 2> times{{{0, UTIME_OMIT}, {0, UTIME_NOW}}};
+  if (has_watchers_) check_scratch(utimensat(AT_FDCWD, path.c_str(), times.data(), 0));
+}
+
+bool FileCalls::refuse(Call& call, const Kind&) {
+  call.note_gap("calls openat2, which is not supported");
+  return answer(call, -ENOSYS);
+}
 
 bool FileCalls::translate(Call& call, const Kind& kind) {
   const Path path = locate(call, kind.first);

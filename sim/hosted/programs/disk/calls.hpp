@@ -17,6 +17,7 @@ struct DiskState {
   std::optional<FileTree> tree = {};  // always set, but replaced in place by a wipe
   std::vector<DiskEvent> events = {};
   bool full = false, failing = false;
+  bool ends_step = false;  // at a crash point
 };
 
 #ifdef __x86_64__
@@ -27,6 +28,8 @@ class FileCalls {
 
   [[nodiscard]] static std::vector<long> numbers();
   bool handle(supervisor::Call& call);
+  void examine_opens() { examines_opens_ = true; }
+  void forget_ended_readers();  // named_pipes.cpp
 
  private:
   using Address = supervisor::Address;
@@ -71,6 +74,9 @@ class FileCalls {
   static long attempt(Call& call, const Arguments& arguments);
   bool lacks_space(const Call& call, const File& where, const std::string& label);
   void report_change(Call& call, const Place& place);
+  bool waits_at_crash_point(Call& call, const File* file);
+  bool watch(Call& call, const Kind& kind);
+  void tell_watchers(const std::string& path) const;
   bool refuse(Call& call, const Kind&);
   bool translate(Call& call, const Kind& kind);
   bool execute(Call& call, const Kind& kind);
@@ -84,19 +90,26 @@ class FileCalls {
   bool lacks_space_for(const Call& call, const Place& place);
   void note_creation(Call& call, const Place& place);
 
+  // named_pipes.cpp
+  bool open_named_pipe(Call& call, const Path& path, Arguments arguments, std::size_t flags_index);
+
   // content_calls.cpp
+  [[nodiscard]] off_t end_on_full_disk(const File& file, off_t size, off_t start, off_t end);
   [[nodiscard]] File* file_to_change(Call& call, int descriptor);
   bool write(Call& call, const Kind&);
   bool copy(Call& call, const Kind&);
   bool put(Call& call, int descriptor, File& file, std::optional<off_t> offset, int flags,
-           const std::function<std::string()>& take_bytes, std::size_t size);
+           const std::function<std::string(std::size_t)>& take_bytes, std::size_t size);
   bool truncate(Call& call, const Kind& kind);
   bool allocate(Call& call, const Kind&);
   bool map(Call& call, const Kind&);
+
+  // sync_calls.cpp
   bool sync_file(Call& call, const Kind&);
   bool sync_all(Call& call, const Kind&);
   bool sync_mapping(Call& call, const Kind&);
-  bool sync(Call& call, std::vector<FileTree::Id> files, std::string label, long result);
+  bool sync(Call& call, FileTree::Sync scope, std::string label, long result, int descriptor = -1);
+  static bool take_sync_error(Call& call, int descriptor, const File& file);
   bool await_sync(Call& call, WaitingThread waiting);
 
   // status_calls.cpp
@@ -113,6 +126,10 @@ class FileCalls {
   FileTree& tree_;
   SyncQueue& syncs_;
   std::map<pid_t, WaitingThread> waiting_;  // for a stalled sync
+  std::map<pid_t, supervisor::Descriptor> pipe_readers_;  // for the threads that wait for a writer
+  bool examines_opens_ = false;  // there may be a named pipe, or a file whose sync has failed
+  bool has_watchers_ = false;
+  Random random_{disk_.settings.seed};
   std::set<std::string> reported_;
   std::set<std::pair<dev_t, ino_t>> written_on_host_;
   std::map<std::pair<dev_t, ino_t>, ino_t> transient_inodes_;  // of pipes, sockets and the like

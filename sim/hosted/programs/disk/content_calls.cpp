@@ -1,10 +1,11 @@
-// System calls that change a file's contents or make them durable. No sync reaches the host.
+// System calls that change a file's contents.
 #include "sim/hosted/programs/disk/calls.hpp"
 #ifdef __x86_64__
 
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -12,8 +13,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <climits>
-#include <cstdio>
-#include <sstream>
+#include <csignal>
 
 #include "sim/hosted/programs/disk/paths.hpp"
 #include "sim/hosted/programs/disk/scratch.hpp"
@@ -29,6 +29,18 @@ bool is_writable(int flags) { return (flags & O_ACCMODE) != O_RDONLY; }
 
 int flags_of(supervisor::Call& call, int descriptor) {
   return fcntl(call.file(descriptor)->copy.get(), F_GETFL);
+}
+
+// RLIMIT_FSIZE, which the kernel cannot enforce because the thread does not write itself.
+off_t size_limit(const supervisor::Call& call) {
+  rlimit limit{};
+  check_scratch(prlimit(call.thread().id, RLIMIT_FSIZE, nullptr, &limit));
+  return static_cast<off_t>(std::min<rlim_t>(limit.rlim_cur, largest_file));
+}
+
+long refuse_size(supervisor::Call& call) {
+  if (size_limit(call) < largest_file) call.raise(SIGXFSZ);
+  return -EFBIG;
 }
 
 std::optional<off_t> offset_at(const supervisor::Call& call, supervisor::Address place) {
@@ -70,14 +82,16 @@ bool FileCalls::write(Call& call, const Kind&) {
   if (number == SYS_write || number == SYS_writev || (number == SYS_pwritev2 && offset == -1))
     offset.reset();
   const int options = number == SYS_pwritev2 ? call.int_argument(5) : 0;
-  const int flags = ((options & (RWF_SYNC | RWF_DSYNC)) != 0 ? O_DSYNC : 0) |
+  const int flags = ((options & RWF_SYNC) != 0 ? O_SYNC : 0) |
+                    ((options & RWF_DSYNC) != 0 ? O_DSYNC : 0) |
                     ((options & RWF_APPEND) != 0 ? O_APPEND : 0);
-  const auto gather = [&] {
+  const auto gather = [&](std::size_t most) {
     std::string bytes(size, '\0');
     for (char* to = bytes.data(); const iovec& part : parts) {
       call.thread().read_bytes(reinterpret_cast<Address>(part.iov_base), to, part.iov_len);
       to += part.iov_len;
     }
+    bytes.resize(most);
     return bytes;
   };
   return put(call, call.int_argument(0), *file, offset, flags, gather, size);
@@ -113,10 +127,10 @@ bool FileCalls::copy(Call& call, const Kind&) {
     const off_t left = status.st_size - from_offset.value_or(lseek(input, 0, SEEK_CUR));
     size = std::min(size, static_cast<std::size_t>(std::max<off_t>(left, 0)));
   }
-  const auto take = [&] {
-    std::string bytes(size, '\0');
-    const ssize_t count = from_offset ? pread(input, bytes.data(), size, *from_offset)
-                                      : read(input, bytes.data(), size);
+  const auto take = [&](std::size_t most) {
+    std::string bytes(most, '\0');
+    const ssize_t count = from_offset ? pread(input, bytes.data(), most, *from_offset)
+                                      : read(input, bytes.data(), most);
     check_scratch(count);
     call.thread().write(from_place, from_offset.value_or(0) + count);
     call.thread().write(to_place, to_offset.value_or(0) + count);
@@ -126,28 +140,45 @@ bool FileCalls::copy(Call& call, const Kind&) {
   return put(call, to, *file, to_offset, 0, take, size);
 }
 
+// Where a write ends on a full disk. Linux fills the pages that the file has. Other data before the
+// write could have moved the end of the last page, so a write within that page fails or is cut too.
+off_t FileCalls::end_on_full_disk(const File& file, off_t size, off_t start, off_t end) {
+  end = file.holes.first_in(start, end).value_or(end);
+  const off_t room = std::max(size, file.reserved);
+  if (end <= room) return end;
+  if (end > page_end(room)) return page_end(room);
+  const bool may_straddle = end > start && disk_page % (end - start) != 0;
+  return std::max(room, may_straddle && random_.chance({1, 2}) ? start + (end - start) / 2 : start);
+}
+
 // Writes at most `size` bytes. Without an offset, it uses and moves that of the descriptor.
 bool FileCalls::put(Call& call, int descriptor, File& file, std::optional<off_t> offset, int flags,
-                    const std::function<std::string()>& take_bytes, std::size_t size) {
+                    const std::function<std::string(std::size_t)>& take_bytes, std::size_t size) {
   const int theirs = call.file(descriptor)->copy.get();
   flags |= flags_of(call, descriptor);
   if (offset && *offset < 0) return answer(call, -EINVAL);
   if (!is_writable(flags)) return answer(call, -EBADF);
   if (size == 0) return answer(call, 0);
+  if (waits_at_crash_point(call, &file)) return true;
   const FileContents contents = tree_.open(file);
   const off_t start = (flags & O_APPEND) != 0 ? contents.size()
                       : offset                ? *offset
                                               : lseek(theirs, 0, SEEK_CUR);
-  if (start >= largest_file) return answer(call, -EFBIG);
-  if (disk_.full && start + static_cast<off_t>(size) > std::max(contents.size(), file.reserved) &&
-      lacks_space(call, file, tree_.label_of(file)))
-    return answer(call, -ENOSPC);
-  const std::string bytes = take_bytes();
+  const off_t limit = size_limit(call);
+  if (start >= limit) return answer(call, refuse_size(call));
+  off_t end = std::min(start + static_cast<off_t>(size), limit);
+  const off_t fitting = disk_.full ? end_on_full_disk(file, contents.size(), start, end) : end;
+  if (fitting < end && lacks_space(call, file, tree_.label_of(file))) end = fitting;
+  if (end <= start) return answer(call, -ENOSPC);
+  const std::string bytes = take_bytes(static_cast<std::size_t>(end - start));
   if (bytes.empty()) return answer(call, 0);
+  end = start + std::ssize(bytes);
   tree_.write(file, contents, start, bytes);
-  if (!offset) check_scratch(lseek(theirs, start + std::ssize(bytes), SEEK_SET));
-  if ((flags & O_DSYNC) == 0 || file.in_memory) return answer(call, std::ssize(bytes));
-  return sync(call, {file.id}, tree_.label_of(file), std::ssize(bytes));
+  if (has_watchers_) tell_watchers(descriptor_link(call, descriptor));
+  if (!offset) check_scratch(lseek(theirs, end, SEEK_SET));
+  if ((flags & O_DSYNC) == 0 || file.in_memory) return answer(call, end - start);
+  return sync(call, {{{file.id, start, end}}, (flags & O_SYNC) != O_SYNC}, tree_.label_of(file),
+              end - start, descriptor);
 }
 
 bool FileCalls::truncate(Call& call, const Kind& kind) {
@@ -166,7 +197,12 @@ bool FileCalls::truncate(Call& call, const Kind& kind) {
     if ((status.st_mode & S_IWUSR) == 0) return answer(call, -EACCES);
   }
   if (size < 0 || size > largest_file) return answer(call, size < 0 ? -EINVAL : -EFBIG);
+  if (size > size_limit(call) && size > tree_.open(*file).size())
+    return answer(call, refuse_size(call));
+  if (waits_at_crash_point(call, file)) return true;
   tree_.resize(*file, size);
+  tell_watchers(call.number() == SYS_ftruncate ? descriptor_link(call, call.int_argument(0))
+                                               : locate(call, kind.first).reach);
   return answer(call, 0);
 }
 
@@ -179,21 +215,27 @@ bool FileCalls::allocate(Call& call, const Kind&) {
   const auto offset = static_cast<off_t>(call.argument(2));
   const auto length = static_cast<off_t>(call.argument(3));
   if (offset < 0 || length <= 0) return answer(call, -EINVAL);
-  if (mode != 0 && mode != FALLOC_FL_ZERO_RANGE && !(punches && keeps_size))
+  if (mode != 0 && mode != FALLOC_FL_ZERO_RANGE && !(punches && keeps_size)) {
+    call.note_gap("uses a mode of fallocate that is not supported");
     return answer(call, -EOPNOTSUPP);
+  }
   if (!is_writable(flags_of(call, call.int_argument(0)))) return answer(call, -EBADF);
   if (length > largest_file - offset) return answer(call, -EFBIG);
   const FileContents contents = tree_.open(*file);
   const off_t end = offset + length, size = contents.size();
-  if (!punches && end > std::max(size, file->reserved)) {
+  if (!keeps_size && end > std::max(size, size_limit(call))) return answer(call, refuse_size(call));
+  if (waits_at_crash_point(call, file)) return true;
+  if (!punches && (end > std::max(size, file->reserved) || file->holes.first_in(offset, end))) {
     if (lacks_space(call, *file, tree_.label_of(*file))) return answer(call, -ENOSPC);
-    file->reserved = end;
+    file->reserved = std::max(file->reserved, end);
+    file->holes.remove(page_start(offset), page_end(end));
   }
   if (mode != 0) {
     for (const Extent& page : contents.pages(offset, end))
       tree_.write(*file, contents, page.offset, std::string(page.bytes.size(), '\0'));
   }
   if (!keeps_size && end > size) tree_.resize(*file, end);
+  tell_watchers(descriptor_link(call, call.int_argument(0)));
   return answer(call, 0);
 }
 
@@ -204,75 +246,6 @@ bool FileCalls::map(Call& call, const Kind&) {
     return false;
   if (File* const file = file_to_change(call, call.int_argument(4))) tree_.mapped(*file);
   return false;
-}
-
-bool FileCalls::sync_file(Call& call, const Kind&) {
-  const supervisor::OpenFile* const open = call.file(call.int_argument(0));
-  if (open == nullptr || (flags_of(call, call.int_argument(0)) & O_PATH) != 0)
-    return answer(call, -EBADF);
-  // sync_file_range() flushes neither the file's size nor the disk's cache.
-  const bool promises = call.number() != SYS_sync_file_range;
-  if (!S_ISREG(open->status.st_mode) && !S_ISDIR(open->status.st_mode))
-    return answer(call, promises ? -EINVAL : -ESPIPE);
-  const File* const file = tree_.find(open->status);
-  if (!promises || file == nullptr || file->in_memory) return answer(call, 0);
-  return sync(call, {file->id}, tree_.label_of(*file), 0);
-}
-
-bool FileCalls::sync_all(Call& call, const Kind&) {
-  if (call.number() == SYS_syncfs && call.file(call.int_argument(0)) == nullptr)
-    return answer(call, -EBADF);
-  return sync(call, tree_.all_files(), "all files", 0);
-}
-
-bool FileCalls::sync_mapping(Call& call, const Kind&) {
-  const Address start = call.argument(0), end = start + call.argument(1);
-  if ((call.argument(2) & MS_SYNC) == 0 || (call.argument(2) & MS_ASYNC) != 0) return false;
-  if (start % disk_page != 0) return answer(call, -EINVAL);
-  std::vector<FileTree::Id> files;
-  std::string label;
-  bool is_mapped = false;
-  std::istringstream mappings(call.thread().proc_file("maps"));
-  for (std::string line; std::getline(mappings, line);) {
-    unsigned long from = 0, to = 0, inode = 0;
-    char writing = 0, sharing = 0;
-    if (std::sscanf(line.c_str(), "%lx-%lx %*c%c%*c%c %*s %*s %lu", &from, &to, &writing, &sharing,
-                    &inode) != 5 ||
-        to <= start || from >= end)
-      continue;
-    is_mapped = true;
-    if (sharing != 's' || line.find(tree_.root()) == std::string::npos) continue;
-    const File* const file = tree_.find(inode);
-    if (file == nullptr || file->in_memory) continue;
-    if (writing == 'w' && !file->pages && file->references > 0)
-      call.report(
-          "writes to " + tree_.label_of(*file) +
-          " through a mapping that was read-only at first; power failures keep those writes");
-    if (std::find(files.begin(), files.end(), file->id) == files.end()) files.push_back(file->id);
-    label = tree_.label_of(*file);
-  }
-  if (files.empty()) return answer(call, is_mapped || start == end ? 0 : -ENOMEM);
-  return sync(call, std::move(files), std::move(label), 0);
-}
-
-bool FileCalls::sync(Call& call, std::vector<FileTree::Id> files, std::string label, long result) {
-  // sync() has no way to report an error.
-  const bool fails = call.number() != SYS_sync && std::exchange(disk_.failing, false);
-  const std::uint64_t number = syncs_.begin(call.now(), std::move(files), std::move(label), fails);
-  if (fails) result = -EIO;
-  return disk_.settings.lies ? answer(call, result) : await_sync(call, {number, result});
-}
-
-bool FileCalls::await_sync(Call& call, WaitingThread waiting) {
-  const std::optional<Instant> end = syncs_.end_of(waiting.sync);
-  if (end && *end <= call.now()) return answer(call, waiting.result);
-  if (end) {
-    call.answer_at(*end, waiting.result);
-  } else {
-    waiting_[call.thread().id] = waiting;
-    call.block({}, false);
-  }
-  return true;
 }
 
 }  // namespace lockstep::sim::programs

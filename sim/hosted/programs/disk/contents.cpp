@@ -22,6 +22,27 @@ auto uninterrupted(Function call) {
 
 }  // namespace
 
+void Ranges::add(off_t from, off_t to) {
+  remove(from, to);
+  if (from < to) starts_[to] = from;
+}
+
+void Ranges::remove(off_t from, off_t to) {
+  for (auto one = starts_.upper_bound(from);
+       from < to && one != starts_.end() && one->second < to;) {
+    const auto [end, start] = *one;
+    one = starts_.erase(one);
+    if (start < from) starts_[from] = start;
+    if (end > to) starts_[end] = to;
+  }
+}
+
+std::optional<off_t> Ranges::first_in(off_t from, off_t to) const {
+  const auto one = starts_.upper_bound(from);
+  if (from >= to || one == starts_.end() || one->second >= to) return std::nullopt;
+  return std::max(from, one->second);
+}
+
 FileContents::FileContents(int folder, const std::string& name)
     : file_(openat(folder, name.c_str(), O_RDWR | O_CLOEXEC)) {
   if (file_.get() < 0 && errno == EACCES) {

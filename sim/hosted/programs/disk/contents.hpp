@@ -3,6 +3,8 @@
 
 #include <sys/types.h>
 
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +14,20 @@
 namespace lockstep::sim::programs {
 
 inline constexpr off_t disk_page = 4096, disk_sector = 512;
+
+[[nodiscard]] constexpr off_t page_start(off_t offset) { return offset / disk_page * disk_page; }
+[[nodiscard]] constexpr off_t page_end(off_t size) { return page_start(size + disk_page - 1); }
+
+// A set of offsets, such as the holes of a file.
+class Ranges {
+ public:
+  void add(off_t from, off_t to);
+  void remove(off_t from, off_t to);
+  [[nodiscard]] std::optional<off_t> first_in(off_t from, off_t to) const;
+
+ private:
+  std::map<off_t, off_t> starts_;  // by end
+};
 
 struct Extent {
   off_t offset = 0;

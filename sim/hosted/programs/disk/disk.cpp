@@ -1,5 +1,7 @@
 #include "sim/hosted/programs/disk/disk.hpp"
 
+#include <algorithm>
+
 #include "sim/hosted/programs/disk/calls.hpp"
 #include "sim/hosted/programs/disk/scratch.hpp"
 
@@ -12,12 +14,21 @@ class FolderDisk final : public ProgramDisk {
 
 #ifdef __x86_64__
   std::vector<long> calls() const override { return FileCalls::numbers(); }
-  bool handle(supervisor::Call& call) override { return calls_.handle(call); }
+  bool handle(supervisor::Call& call) override {
+    const bool is_handled = calls_.handle(call);
+    if (std::exchange(state_.ends_step, false)) end_step();
+    return is_handled;
+  }
 #else
   std::vector<long> calls() const override { return {}; }
   bool handle(supervisor::Call&) override { return false; }
 #endif
-  void settle(Instant now) override { syncs_.advance(now); }
+  void settle(Instant now) override {
+    syncs_.advance(now);
+#ifdef __x86_64__
+    calls_.forget_ended_readers();
+#endif
+  }
 
   std::string real_folder() const override { return tree_.root() + node_folder; }
 
@@ -34,13 +45,13 @@ class FolderDisk final : public ProgramDisk {
   std::optional<Instant> next_sync_end() const override { return syncs_.next_end(); }
   bool is_syncing() const override { return syncs_.is_busy(); }
 
-  void make_durable() override {
-    const std::vector<FileTree::Id> files = tree_.all_files();
-    std::uint64_t bytes = 0;
-    tree_.end_sync(files, tree_.begin_sync(files, bytes));
-  }
-  std::vector<LostChanges> power_failure(Instant now, Random* torn) override {
+  void write_back(Instant now) override {
     syncs_.advance(now);
+    if (!syncs_.is_stalled()) tree_.write_back(now);
+  }
+  void make_durable() override { tree_.end_sync(tree_.begin_sync(tree_.everything())); }
+  std::vector<LostChanges> power_failure(Instant now, Random* torn) override {
+    write_back(now);
     syncs_.abandon();
     state_.failing = false;
     return tree_.power_failure(torn);
@@ -49,6 +60,15 @@ class FolderDisk final : public ProgramDisk {
     syncs_.abandon();
     state_.failing = false;
     state_.tree.emplace(folder_, state_.settings);
+  }
+  DiskImage image() override { return tree_.image(); }
+  void load(const DiskImage& image) override {
+    state_.tree.emplace(folder_, DiskSettings{.strict_names = state_.settings.strict_names})
+        .load(image);
+#ifdef __x86_64__
+    if (std::ranges::any_of(image, [](const ImagedFile& one) { return S_ISFIFO(one.mode); }))
+      calls_.examine_opens();
+#endif
   }
 
  private:

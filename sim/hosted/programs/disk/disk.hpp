@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -15,6 +16,7 @@
 
 #include "core/base/random.hpp"
 #include "core/base/time.hpp"
+#include "sim/hosted/programs/disk/contents.hpp"
 #include "sim/hosted/supervisor/extension.hpp"
 
 namespace lockstep::sim::programs {
@@ -28,6 +30,21 @@ struct InitialFile {
   bool executable = false;
 };
 
+// The files of a disk, with all that a program can observe of them. Folders precede their entries.
+struct ImagedFile {
+  std::string path;  // absolute, as the programs see it
+  mode_t mode = 0;
+  Duration modified = {};
+  off_t size = 0, reserved = 0;
+  std::vector<Extent> pages = {};
+  Ranges holes = {};
+  std::string target = {};        // of a symbolic link
+  std::string earlier_name = {};  // of a file with several names
+  std::size_t inode = 0;
+  std::map<std::string, std::string> attributes = {};  // extended ones
+};
+using DiskImage = std::vector<ImagedFile>;
+
 struct DiskSettings {
   std::vector<InitialFile> files = {};  // durable from the start, and again after a wipe
   Duration epoch = {};                  // since 1970: the time of those files
@@ -37,6 +54,9 @@ struct DiskSettings {
   std::function<Duration(std::uint64_t bytes)> transfer = {};
   bool lies = false;          // a sync returns at once, but is durable only after its time
   bool strict_names = false;  // a name is durable only after a sync of its folder
+  std::uint64_t seed = 0;     // for short writes
+  // Called before each call that changes or syncs a file. If it returns true, the step ends there.
+  std::function<bool()> stops_at_crash_point = {};
 };
 
 struct DiskEvent {
@@ -65,7 +85,7 @@ class ProgramDisk : public supervisor::Extension {
   virtual void set_stalled(Instant now, bool stalled) = 0;
   // Calls that need more space fail with ENOSPC, and statfs() reports no free space.
   virtual void set_full(bool full) = 0;
-  // The next sync that begins takes its time, makes nothing durable and fails with EIO.
+  // The next sync that begins takes its time, loses the unsynced pages and fails with EIO.
   virtual void set_failing(bool failing) = 0;
 
   // Ends the syncs that are due, and returns the events since the last call, oldest first.
@@ -74,6 +94,8 @@ class ProgramDisk : public supervisor::Extension {
   [[nodiscard]] virtual std::optional<Instant> next_sync_end() const = 0;
   [[nodiscard]] virtual bool is_syncing() const = 0;
 
+  // Makes old changes durable, as the kernel does by itself. Call this before each step.
+  virtual void write_back(Instant now) = 0;
   // Makes all earlier changes durable at once, without an event.
   virtual void make_durable() = 0;
   // Loses all that is not durable; with `torn`, a seeded part of that survives. Ends set_failing().
@@ -81,6 +103,11 @@ class ProgramDisk : public supervisor::Extension {
   virtual std::vector<LostChanges> power_failure(Instant now, Random* torn) = 0;
   // Leaves only the initial files.
   virtual void wipe() = 0;
+
+  // REQUIRES, for both: the node has no processes.
+  [[nodiscard]] virtual DiskImage image() = 0;
+  // Replaces all files with durable ones.
+  virtual void load(const DiskImage& image) = 0;
 };
 
 [[nodiscard]] std::unique_ptr<ProgramDisk> make_disk(DiskSettings settings);

@@ -34,25 +34,37 @@ bool FileCalls::open(Call& call, const Kind& kind) {
   const auto flags_index = static_cast<std::size_t>(kind.first.path + 1);
   int flags = is_creat ? O_WRONLY | O_CREAT | O_TRUNC : call.int_argument(kind.first.path + 1);
   if ((flags & O_PATH) != 0) return translate(call, kind);
-  if ((flags & O_TMPFILE) == O_TMPFILE) return answer(call, -EOPNOTSUPP);  // as on NFS
-  if (!path.changed && (flags & (O_CREAT | O_TRUNC | O_DIRECT)) == 0) return false;
+  if ((flags & O_TMPFILE) == O_TMPFILE) {
+    call.note_gap("uses O_TMPFILE, which is not supported");
+    return answer(call, -EOPNOTSUPP);  // as on NFS
+  }
+  if (!path.changed && (flags & (O_CREAT | O_TRUNC | O_DIRECT)) == 0 && !examines_opens_)
+    return false;
 
   struct stat status {};
-  const bool exists = (flags & (O_CREAT | O_TRUNC)) == 0 || stat(path.reach.c_str(), &status) == 0;
+  const bool looks = (flags & (O_CREAT | O_TRUNC)) != 0 || examines_opens_;
+  const bool exists = !looks || stat(path.reach.c_str(), &status) == 0;
+  if (!exists && (flags & O_CREAT) != 0 && waits_at_crash_point(call, place_of(path).folder))
+    return true;
   if (!exists && (flags & O_CREAT) != 0 && disk_.full && lacks_space_for(call, place_of(path)))
     return answer(call, -ENOSPC);
   const bool truncates = (flags & O_TRUNC) != 0 && S_ISREG(status.st_mode);
   File* const truncated = truncates ? tree_.find(status) : nullptr;
   const bool truncates_ours = truncated != nullptr && truncated->references > 0;
+  if (truncates_ours && waits_at_crash_point(call, truncated)) return true;
   flags &= ~(O_DIRECT | (truncates_ours ? O_TRUNC : 0));
 
   Arguments arguments = arguments_with(call, {path});
   const Address mode = arguments.at(flags_index + (is_creat ? 0 : 1));
   arguments.at(flags_index) = static_cast<Address>(flags);
+  if (S_ISFIFO(status.st_mode) && !is_creat && tree_.find(status) != nullptr &&
+      open_named_pipe(call, path, arguments, flags_index))
+    return true;
   const long result = is_creat ? call.attempt_as(SYS_open, {arguments[0], arguments[1], mode})
                                : attempt(call, arguments);
   if (result >= 0 && truncates_ours) {
     tree_.resize(*truncated, 0);
+    tell_watchers(path.reach);
   } else if (result >= 0 && (!exists || truncates)) {
     // The path may have ended in a symbolic link.
     const std::string real = link_target(descriptor_link(call, static_cast<int>(result)));
@@ -61,13 +73,16 @@ bool FileCalls::open(Call& call, const Kind& kind) {
       note_creation(call, place);
     if (exists && status.st_nlink > 0) report_change(call, place);
   }
-  call.finish(result);  // a named pipe may block
+  if (const File* const file = result >= 0 && exists && looks ? tree_.find(status) : nullptr)
+    take_sync_error(call, static_cast<int>(result), *file);  // it has been reported before
+  call.finish(result);                                       // a named pipe of the host may block
   return true;
 }
 
 bool FileCalls::create(Call& call, const Kind& kind) {
   const Path path = locate(call, kind.first);
   const Place place = place_of(path);
+  if (tree_.find(place.seen) == nullptr && waits_at_crash_point(call, place.folder)) return true;
   if (lacks_space_for(call, place)) return answer(call, -ENOSPC);
   Path target{kind.second, "", ""};  // of a symbolic link
   if (kind.second.path >= 0) {
@@ -77,15 +92,18 @@ bool FileCalls::create(Call& call, const Kind& kind) {
   }
   const long result = attempt(call, arguments_with(call, {path, target}));
   if (result == 0) note_creation(call, place);
+  if (call.number() == SYS_mknod || call.number() == SYS_mknodat) examines_opens_ = true;
   return answer(call, result);
 }
 
 bool FileCalls::remove(Call& call, const Kind& kind) {
   const Path path = locate(call, kind.first);
   const Place place = place_of(path);
+  const File* const file = place.folder == nullptr ? nullptr : tree_.find(place.seen);
+  if (waits_at_crash_point(call, file)) return true;
   const long result = attempt(call, arguments_with(call, {path}));
   if (result == 0 && place.folder != nullptr) tree_.removed(place.seen);
-  if (result == 0) report_change(call, place);
+  if (result == 0 && (file == nullptr || !S_ISSOCK(file->mode))) report_change(call, place);
   return answer(call, result);
 }
 
@@ -107,6 +125,7 @@ bool FileCalls::rename_or_link(Call& call, const Kind& kind) {
   };
   if (exists && !target.seen.empty() && system_of(file) != system_of(target.folder))
     return answer(call, -EXDEV);
+  if (waits_at_crash_point(call, file)) return true;
   if (links && file != nullptr && lacks_space_for(call, target)) return answer(call, -ENOSPC);
 
   const long result = attempt(call, arguments_with(call, {from, to}));
@@ -114,7 +133,7 @@ bool FileCalls::rename_or_link(Call& call, const Kind& kind) {
   if (file != nullptr && links) tree_.linked(*file, target.seen);
   if (file != nullptr && !links)
     tree_.renamed(source.seen, target.seen, (flags & RENAME_EXCHANGE) != 0);
-  report_change(call, target);
+  if (!S_ISSOCK(status.st_mode)) report_change(call, target);
   return answer(call, 0);
 }
 

@@ -11,53 +11,115 @@ namespace {
 
 using FileChange = FileTree::Change;
 
-// Chooses what has reached the disk of a file's first `count` unsynced changes. Explicit changes of
-// size have. Writes extend the file in their order, by whole pages or whole writes, and only after
-// the pages are written. Any other sector may hold any of its versions.
+// Chooses what has reached the disk of a file's unsynced changes. The size follows the committed
+// changes: explicit ones, and writes in their order, by whole pages or whole writes. The data is
+// that of the writes up to some point, or else each sector or page holds any of its versions.
 class SurvivingWrites {
  public:
-  SurvivingWrites(const std::vector<FileChange>& changes, std::size_t count, Random* torn)
-      : size(changes.front().old_size), count_(count) {
+  SurvivingWrites(const FileTree::File& file, off_t first_size, FileTree::Order committed,
+                  Random* torn)
+      : size(first_size), file_(file), committed_(committed) {
+    const std::vector<FileChange>& changes = file.changes;
     if (torn != nullptr) {
-      whole_ = torn->below(count + 1);
-      if (whole_ < count && !changes[whole_].resizes)
-        cut_ =
-            torn->between(changes[whole_].offset, changes[whole_].end - 1) / disk_page * disk_page;
-      if (torn->chance({1, 2})) scatter_ = torn->next();
-    }
-    for (std::size_t index = 0; index < count; ++index) {
-      const FileChange& change = changes[index];
-      const off_t from = std::max(size, change.offset);
-      const off_t to = index < whole_ ? change.end : index == whole_ ? cut_ : 0;
-      if (change.resizes) {
-        size = change.end;
-      } else if (to > from) {
-        for (off_t page = from / disk_page; page * disk_page < to; ++page) least_[page] = index + 1;
-        size = to;
+      whole_ = torn->below(changes.size() + 1);
+      if (whole_ < changes.size() && !changes[whole_].resizes) {
+        const FileChange& cut = changes[whole_];
+        const off_t first = std::min(cut.offset, page_end(cut.old_size));
+        cut_ = page_start(torn->between(first, cut.end - 1));
       }
+      if (torn->chance({1, 2})) scatter_ = torn->next();
+      has_gaps_ = scatter_ && torn->chance({1, 2});
+    }
+    for (std::size_t index = 0; index < changes.size(); ++index) {
+      const FileChange& change = changes[index];
+      if (change.order <= committed) follow_size(index, change);
+      if (change.order > committed && change.resizes && change.end < change.old_size)
+        shrinks_[index] =
+            shrinks_.empty() ? change.end : std::min(change.end, shrinks_.rbegin()->second);
     }
   }
 
-  // How many of the changes the sector at this offset has seen.
-  [[nodiscard]] std::size_t version_at(off_t offset) const {
-    if (!scatter_) return whole_ + (offset < cut_ ? 1 : 0);
-    const auto least = least_.find(offset / disk_page);
-    const auto sector = static_cast<std::uint64_t>(offset / disk_sector);
-    return std::max<std::size_t>(mix_seed(*scatter_, sector) % (count_ + 1),
-                                 least == least_.end() ? 0 : least->second);
+  // Whether the sector at this offset has seen the write with this index.
+  [[nodiscard]] bool has_arrived(std::size_t index, off_t offset) const {
+    const FileChange& change = file_.changes[index];
+    if (is_flushed(change, offset)) return true;
+    if (change.order > committed_) {  // it can reach only the blocks that the file has on the disk
+      const auto shrink = shrinks_.lower_bound(index);
+      if (change.fills_hole || (shrink != shrinks_.begin() && offset >= std::prev(shrink)->second))
+        return false;
+    }
+    if (!scatter_) return index < whole_ + (offset < cut_ ? 1 : 0);
+    const auto least = least_.find(page_start(offset));
+    if (!has_gaps_ && least != least_.end() && index <= least->second) return true;
+    const auto unit = static_cast<std::uint64_t>(offset / (has_gaps_ ? disk_page : disk_sector));
+    return index < mix_seed(*scatter_, unit) % (file_.changes.size() + 1);
   }
   [[nodiscard]] bool is_cut_off(std::size_t index, off_t end) const {
-    return index >= whole_ && end > size;
+    const FileChange& change = file_.changes[index];
+    return (index >= whole_ || change.order > committed_) && end > size &&
+           !is_flushed(change, end - 1);
   }
 
   off_t size;
 
  private:
-  std::size_t count_, whole_ = 0;
+  [[nodiscard]] bool is_flushed(const FileChange& change, off_t offset) const {
+    const auto flushed = file_.flushed.find(page_start(offset));
+    return flushed != file_.flushed.end() && flushed->second.upto >= change.order;
+  }
+
+  void follow_size(std::size_t index, const FileChange& change) {
+    if (change.resizes) {
+      size = change.end;
+      return;
+    }
+    const off_t from = std::max(size, change.offset);
+    const off_t to = index < whole_ ? change.end : index == whole_ ? cut_ : 0;
+    for (off_t page = page_start(from); to > from && page < to; page += disk_page)
+      least_[page] = index;
+    size = std::max(size, to);
+    // A write behind the end also lengthens the page that was the last one.
+    for (auto page =
+             file_.flushed.lower_bound(page_start(std::min(change.offset, change.old_size)));
+         page != file_.flushed.end() && page->first < change.end; ++page) {
+      if (page->second.upto >= change.order) size = std::max(size, page->second.end);
+    }
+  }
+
+  const FileTree::File& file_;
+  FileTree::Order committed_;
+  std::size_t whole_ = 0;
   off_t cut_ = 0;  // in the first write that is not whole
   std::optional<std::uint64_t> scatter_;
-  std::map<off_t, std::size_t> least_;  // version, by page
+  bool has_gaps_ = false;  // the size is on the disk before the data, so a page may hold zeros
+  std::map<off_t, std::size_t> least_;  // by page: the last write that has extended the file there
+  std::map<std::size_t, off_t> shrinks_;  // the least size so far, by uncommitted truncation
 };
+
+// Puts back the sectors that a failed sync has not written, unless a later write has brought them.
+// Returns their bytes.
+off_t restore_stale_pages(const FileTree::File& file, const FileContents& contents,
+                          const SurvivingWrites& surviving) {
+  std::map<off_t, std::size_t> first_writes;
+  for (std::size_t index = 0; index < file.changes.size() && !file.stale.empty(); ++index) {
+    const FileChange& change = file.changes[index];
+    for (off_t page = page_start(change.offset); !change.resizes && page < change.end;
+         page += disk_page)
+      first_writes.emplace(page, index);
+  }
+  off_t bytes = 0;
+  for (const auto& [page, on_disk] : file.stale) {
+    const auto write = first_writes.find(page);
+    for (off_t at = page; at < page + disk_page; at += disk_sector) {
+      if (write != first_writes.end() && surviving.has_arrived(write->second, at)) continue;
+      const std::string cached = contents.read(at, at + disk_sector);
+      const std::string old = on_disk.substr(static_cast<std::size_t>(at - page), cached.size());
+      if (old != cached) bytes += std::ssize(old);
+      contents.write(at, old);
+    }
+  }
+  return bytes;
+}
 
 void add_to_loss(LostChanges& loss, const std::string& what, Instant at) {
   loss.since = loss.what.empty() ? at : std::min(loss.since, at);
@@ -79,10 +141,13 @@ std::vector<LostChanges> FileTree::power_failure(Random* torn) {
   for (const NameChange& change : pending_)
     add_to_loss(losses[change.file], change.what, change.at);
   for (File& file : files_) {
-    if (!file.changes.empty()) {
-      const LostChanges loss = restore(file, upto, torn);
+    if (!file.changes.empty() || !file.stale.empty()) {
+      const LostChanges loss = restore(file, open(file), std::max(upto, file.committed), torn);
       if (!loss.what.empty()) add_to_loss(losses[file.id], loss.what, loss.since);
     }
+    file.flushed.clear();
+    file.stale.clear();
+    file.failed_syncs = 0;
     file.changes = std::vector<Change>();
     file.pages.reset();
   }
@@ -90,13 +155,12 @@ std::vector<LostChanges> FileTree::power_failure(Random* torn) {
   for (const auto& [id, loss] : losses)
     all.push_back({label_of(file_with(id)), loss.what, loss.since});
   pending_.clear();
-  emptied_.clear();
   committed_ = order_;
   rebuild();
   return all;
 }
 
-// Nothing survives of the changes after the result.
+// No change of a name or a size survives after the result.
 FileTree::Order FileTree::choose_commit(Random* torn) const {
   if (torn == nullptr) return committed_;
   if (torn->chance({1, 2})) return order_;
@@ -111,22 +175,25 @@ FileTree::Order FileTree::choose_commit(Random* torn) const {
 }
 
 // Undoes all unsynced changes of the file, and then repeats the parts that survive.
-LostChanges FileTree::restore(const File& file, Order upto, Random* torn) const {
-  const FileContents contents = open(file);
+LostChanges FileTree::restore(const File& file, const FileContents& contents, Order upto,
+                              Random* torn) {
   const std::vector<Change>& changes = file.changes;
   std::vector<std::string> written(changes.size());
   std::size_t count = 0;
   for (std::size_t index = changes.size(); index-- > 0;) {
     const Change& change = changes[index];
     if (change.order <= upto) ++count;
-    if (torn != nullptr && !change.resizes)
+    if ((torn != nullptr || !file.flushed.empty()) && !change.resizes)
       written[index] = contents.read(change.offset, change.end);
     if (change.resizes || change.end > change.old_size) contents.resize(change.old_size);
     for (const Extent& old : change.replaced) contents.write(old.offset, old.bytes);
   }
 
-  const SurvivingWrites surviving(changes, count, torn);
+  const SurvivingWrites surviving(file, contents.size(), upto, torn);
   LostChanges loss;
+  if (const off_t stale = restore_stale_pages(file, contents, surviving); stale > 0)
+    add_to_loss(loss, amount_text(stale, "byte") + " that a failed sync had dropped",
+                file.sync_failed);
   off_t writes = 0, bytes = 0;
   Instant since;
   for (std::size_t index = 0; index < changes.size(); ++index) {
@@ -139,7 +206,7 @@ LostChanges FileTree::restore(const File& file, Order upto, Random* torn) const 
     const off_t lost_before = bytes;
     for (off_t from = change.offset, to = 0; from < change.end; from = to) {
       to = std::min((from / disk_sector + 1) * disk_sector, change.end);
-      const bool arrived = index < surviving.version_at(from);
+      const bool arrived = surviving.has_arrived(index, from);
       if (arrived) {
         contents.write(from, std::string_view(written[index])
                                  .substr(static_cast<std::size_t>(from - change.offset),

@@ -1,97 +1,55 @@
-// Compares power failures after random calls with a model that tries every state that is allowed.
+// Compares power failures after random calls with a twin that tries every state that is allowed.
 #include <doctest/doctest.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <filesystem>
-#include <fstream>
-#include <sstream>
+#include <optional>
 
-#include "sim/hosted/programs/disk/scratch.hpp"
-#include "sim/hosted/programs/disk/tree.hpp"
+#include "sim/hosted/programs/disk/calls_for_tests.hpp"
 
-namespace lockstep::sim::programs {
+namespace lockstep::sim::programs::testing {
 namespace {
 
-using FileNames = std::map<std::string, int>;  // to the model's numbers of files
-using Listing = std::map<std::string, std::string>;
+using CallKind = FileCall::Kind;
 
-// One call. The model keeps all of them, and never undoes anything.
-struct FileStep {
-  FileNames names;  // afterwards
-  int file = 0;     // the one that it writes, resizes or renames over another
-  enum class Kind : std::uint8_t { other, write, resize, replace } kind = Kind::other;
-  std::size_t offset = 0;  // of a write, or the new size
-  std::string bytes = {};
-};
-
-struct DiskModel {
-  using Kind = FileStep::Kind;
-  std::vector<FileStep> steps{{}};
-  std::map<int, std::size_t> synced;  // by file: how many steps its syncs cover
-  std::size_t committed = 1;
-
-  // The file after the writes among the first `written` steps and the resizes among `sized`.
-  [[nodiscard]] std::string contents(int file, std::size_t written, std::size_t sized) const {
-    std::string bytes;
-    for (std::size_t index = 0; index < sized; ++index) {
-      const FileStep& step = steps[index];
-      if (step.file == file && step.kind == Kind::resize) bytes.resize(step.offset);
-      if (step.file != file || step.kind != Kind::write || index >= written) continue;
-      bytes.resize(std::max(bytes.size(), step.offset + step.bytes.size()));
-      bytes.replace(step.offset, step.bytes.size(), step.bytes);
-    }
-    return bytes;
+// Keeps all calls, and never undoes anything. It knows only what each sync guarantees.
+class DiskTwin {
+ public:
+  void add(const FileCall& call) {
+    Step step{call, steps_.back().names};
+    if (call.kind == CallKind::create) step.names[call.name] = static_cast<int>(steps_.size());
+    step.file = step.names.at(call.name);
+    const bool has_other = step.names.contains(call.other);
+    if (call.kind == CallKind::rename && has_other && step.names[call.other] == step.file) return;
+    if (call.kind == CallKind::resize && call.offset == latest(step.file).size()) return;
+    step.replaces = call.kind == CallKind::rename && has_other;
+    if (!call.other.empty()) step.names[call.other] = step.file;
+    if (call.kind == CallKind::remove || call.kind == CallKind::rename) step.names.erase(call.name);
+    steps_.push_back(step);
   }
 
-  // The steps whose writes must be there once the first `commit` steps are committed.
-  [[nodiscard]] std::size_t forced(int file, std::size_t commit) {
-    std::size_t count = synced[file];
-    for (std::size_t index = count; index < commit; ++index) {
-      const FileStep& step = steps[index];
-      if (step.file == file && step.kind == Kind::replace) count = index;
-      if (step.file == file && step.kind == Kind::resize && step.offset == 0) return commit;
+  // The result ends the sync.
+  [[nodiscard]] std::function<void()> begin_sync(const FileCall& call) {
+    const int file = call.name.empty() ? 0 : steps_.back().names.at(call.name);
+    Synced synced{file, steps_.size(), latest(file).size(), {}};
+    if (call.kind == CallKind::msync) synced.page = call.offset;
+    std::size_t commit = 1;
+    for (std::size_t index = 1; index < steps_.size(); ++index) {
+      const CallKind kind = steps_[index].call.kind;
+      const bool is_needed = call.kind == CallKind::fsync
+                                 ? kind != CallKind::write
+                                 : kind == CallKind::create || kind == CallKind::resize;
+      if (file == 0 ? kind < CallKind::resize : steps_[index].file == file && is_needed)
+        commit = index + 1;
     }
-    return count;
-  }
-
-  [[nodiscard]] bool allows(int file, std::size_t commit, const std::string& found) {
-    std::vector<std::string> versions;
-    for (std::size_t count = forced(file, commit); count <= commit; ++count)
-      versions.push_back(contents(file, count, commit));
-    const auto matches = [&](std::size_t version, std::size_t from) {
-      std::string padded = versions[version];
-      padded.resize(found.size());
-      return padded.compare(from, disk_sector, found, from, disk_sector) == 0;
+    return [this, synced, commit] {
+      syncs_.push_back(synced);
+      committed_ = std::max(committed_, commit);
     };
-    // Writes up to `grown` have extended the file, the last of them perhaps only to a page's end.
-    for (std::size_t grown = 0; grown < versions.size(); ++grown) {
-      const std::size_t before = versions[grown == 0 ? 0 : grown - 1].size();
-      const std::size_t size = found.size(), after = versions[grown].size();
-      if (size != after && (size % disk_page != 0 || size < before || size > after)) continue;
-      bool all = true;
-      for (std::size_t from = 0; from < size && all; from += disk_sector) {
-        // A page that extends the file is written before the size is.
-        std::size_t least = 0;
-        for (std::size_t version = 1; version <= grown; ++version) {
-          const std::size_t end = std::min(versions[version].size(), size);
-          if (versions[version - 1].size() < end && from < end && versions[version][end - 1] != 0 &&
-              from / disk_page == (end - 1) / disk_page)
-            least = version;
-        }
-        all = false;
-        for (std::size_t version = least; version < versions.size(); ++version)
-          all = all || matches(version, from);
-      }
-      if (all) return true;
-    }
-    return false;
   }
 
-  [[nodiscard]] bool allows(const Listing& found) {
-    for (std::size_t commit = committed; commit <= steps.size(); ++commit) {
-      const FileNames& names = steps[commit - 1].names;
+  [[nodiscard]] bool allows(const Listing& found) const {
+    for (std::size_t commit = committed_; commit <= steps_.size(); ++commit) {
+      const auto& names = steps_[commit - 1].names;
       const auto agrees = [&](const auto& name, const auto& file) {
         return name.first == file.first && allows(name.second, commit, file.second);
       };
@@ -100,174 +58,242 @@ struct DiskModel {
     return false;
   }
 
-  [[nodiscard]] Listing after(std::size_t commit, bool only_forced) {
-    Listing listing;
-    for (const auto& [name, file] : steps[commit - 1].names)
-      listing[name] = contents(file, only_forced ? forced(file, commit) : commit, commit);
-    return listing;
+  // The files after each call.
+  [[nodiscard]] std::vector<Listing> history() const {
+    std::vector<Listing> all(steps_.size());
+    for (std::size_t count = 1; count <= steps_.size(); ++count) {
+      for (const auto& [name, file] : steps_[count - 1].names)
+        all[count - 1][name] = contents(file, count, count);
+    }
+    return all;
   }
+
+ private:
+  struct Step {
+    FileCall call;
+    std::map<std::string, int> names;  // afterwards, to the numbers of files
+    int file = 0;
+    bool replaces = false;
+  };
+  struct Synced {
+    int file;
+    std::size_t steps, size;
+    std::optional<std::size_t> page;
+  };
+
+  // The file after the writes among the first `written` steps and the resizes among `sized`.
+  [[nodiscard]] std::string contents(int file, std::size_t written, std::size_t sized) const {
+    std::string bytes;
+    for (std::size_t index = 0; index < std::max(written, sized); ++index) {
+      const FileCall& call = steps_[index].call;
+      if (steps_[index].file != file) continue;
+      if (call.kind == CallKind::resize && index < sized) bytes.resize(call.offset);
+      if (call.kind != CallKind::write || index >= written) continue;
+      bytes.resize(std::max(bytes.size(), call.offset + call.bytes.size()));
+      bytes.replace(call.offset, call.bytes.size(), call.bytes);
+    }
+    return bytes;
+  }
+  [[nodiscard]] std::string latest(int file) const {
+    return contents(file, steps_.size(), steps_.size());
+  }
+
+  // The steps whose writes the page must have once the first `commit` steps are committed.
+  [[nodiscard]] std::size_t forced(int file, std::optional<std::size_t> page,
+                                   std::size_t commit) const {
+    std::size_t count = 0;
+    for (const Synced& synced : syncs_) {
+      if (synced.file == file && (!synced.page || synced.page == page))
+        count = std::max(count, synced.steps);
+    }
+    for (std::size_t index = count; index < commit; ++index) {
+      if (steps_[index].file == file && steps_[index].replaces) count = index;
+    }
+    return count;
+  }
+
+  [[nodiscard]] bool allows_size(int file, std::size_t commit, std::size_t size) const {
+    std::size_t least = contents(file, forced(file, {}, commit), commit).size();
+    bool is_an_end = size % disk_page == 0;
+    for (std::size_t count = 0; count <= steps_.size(); ++count)
+      is_an_end = is_an_end || size == contents(file, count, commit).size();
+    for (std::size_t page = 0; page < contents(file, commit, commit).size(); page += disk_page) {
+      const std::string synced = contents(file, forced(file, page, commit), commit);
+      if (page >= synced.size()) continue;
+      const std::size_t last = synced.substr(page, disk_page).find_last_not_of('\0');
+      if (last != std::string::npos) least = std::max(least, page + last + 1);
+    }
+    return is_an_end && size >= least && size <= contents(file, commit, commit).size();
+  }
+
+  // Each sector holds one of its versions since its last sync.
+  [[nodiscard]] bool allows(int file, std::size_t commit, const std::string& found) const {
+    if (!allows_size(file, commit, found.size())) return false;
+    std::vector<std::string> versions;
+    for (std::size_t count = 0; count <= steps_.size(); ++count) {
+      versions.push_back(contents(file, count, std::max(count, commit)));
+      versions.back().resize(found.size());
+    }
+    for (std::size_t from = 0; from < found.size(); from += disk_sector) {
+      const auto matches = [&](const std::string& version) {
+        return version.compare(from, disk_sector, found, from, disk_sector) == 0;
+      };
+      const auto first =
+          static_cast<std::ptrdiff_t>(forced(file, from / disk_page * disk_page, commit));
+      if (std::none_of(versions.begin() + first, versions.end(), matches)) return false;
+    }
+    return true;
+  }
+
+  std::vector<Step> steps_{{}};
+  std::vector<Synced> syncs_;
+  std::size_t committed_ = 1;
 };
 
-// Makes each call in a real tree, and notes it in the model.
-struct DiskUnderTest {
-  using Kind = FileStep::Kind;
-  explicit DiskUnderTest(bool strict_names = false)
-      : tree(scratch->new_path(), {.strict_names = strict_names}) {}
-
-  [[nodiscard]] std::string real(const std::string& name) const {
-    return tree.root() + "/node/" + name;
+struct TwinnedDisk {
+  void make(const FileCall& call) {
+    calls.push_back(call);
+    if (call.is_sync()) return begin_sync(call)();
+    disk.make(call);
+    twin.add(call);
   }
-  FileTree::File& file(const std::string& name) { return *tree.find("/node/" + name); }
-  [[nodiscard]] Listing listing() const {
-    Listing found;
-    for (const auto& entry : std::filesystem::recursive_directory_iterator(real(""))) {
-      std::ostringstream bytes;
-      if (entry.is_regular_file()) bytes << std::ifstream(entry.path()).rdbuf();
-      found[entry.path().string().substr(real("").size())] = bytes.str();
-    }
-    return found;
-  }
-
-  void create(const std::string& name, bool is_folder = false) {
-    const std::string path = real(name);
-    REQUIRE((is_folder ? mkdir(path.c_str(), 0700) : mknod(path.c_str(), 0600, 0)) == 0);
-    tree.created("/node/" + name);
-    names[name] = ++files;
-    model.steps.push_back({names});
-  }
-  void write(const std::string& name, std::size_t offset, const std::string& bytes) {
-    tree.write(file(name), tree.open(file(name)), static_cast<off_t>(offset), bytes);
-    model.steps.push_back({names, names[name], Kind::write, offset, bytes});
-  }
-  void resize(const std::string& name, std::size_t size) {
-    if (size == std::filesystem::file_size(real(name))) return;
-    tree.resize(file(name), static_cast<off_t>(size));
-    model.steps.push_back({names, names[name], Kind::resize, size});
-  }
-  void remove(const std::string& name) {
-    REQUIRE(unlink(real(name).c_str()) == 0);
-    tree.removed("/node/" + name);
-    names.erase(name);
-    model.steps.push_back({names});
-  }
-  void link(const std::string& from, const std::string& to) {
-    std::filesystem::create_hard_link(real(from), real(to));
-    tree.linked(file(from), "/node/" + to);
-    names[to] = names[from];
-    model.steps.push_back({names});
-  }
-  void rename(const std::string& from, const std::string& to) {
-    std::filesystem::rename(real(from), real(to));
-    tree.renamed("/node/" + from, "/node/" + to, false);
-    const bool replaces = names.contains(to);
-    if (replaces && names[to] == names[from]) return;
-    names[to] = names[from];
-    names.erase(from);
-    model.steps.push_back({names, names[to], replaces ? Kind::replace : Kind::other});
-  }
-  // The result ends the sync.
-  std::function<void()> begin_sync(const std::string& name) {
-    const std::vector<FileTree::Id> ids{name.empty() ? tree.find("/node")->id : file(name).id};
-    std::uint64_t bytes = 0;
-    return [this, ids, upto = tree.begin_sync(ids, bytes), count = model.steps.size(),
-            number = name.empty() ? 0 : names[name]] {
-      tree.end_sync(ids, upto);
-      model.committed = std::max(model.committed, count);
-      model.synced[number] = std::max(model.synced[number], count);
-      for (int each = 1; each <= files; ++each) model.synced[each] = model.forced(each, count);
+  [[nodiscard]] std::function<void()> begin_sync(const FileCall& call) {
+    return [this, sync = disk.begin_sync(call), end = twin.begin_sync(call)] {
+      disk.tree.end_sync(sync);
+      end();
     };
   }
-
-  void random_call(Random& random, char fill) {
-    const std::vector<std::string> all{"a", "b", "c"};
-    const std::string name = random.pick(all), other = random.pick(all);
-    if (!names.contains(name)) return create(name);
-    const std::size_t size = std::filesystem::file_size(real(name));
-    const std::string bytes(1 + random.below(random.chance({1, 2}) ? 300 : 6000), fill);
-    switch (random.below(16)) {
-      case 0: return remove(name);
-      case 1: return rename(name, other);
-      case 2: return names.contains(other) ? rename(name, other) : link(name, other);
-      case 3: return resize(name, random.chance({1, 2}) ? 0 : random.below(size + 5000));
-      case 4: return begin_sync(name)();
-      case 5: return static_cast<void>(end_sync = begin_sync(name));
-      case 6: return end_sync ? std::exchange(end_sync, {})() : void();
-      case 7:
-      case 8:
-      case 9:
-      case 10: return write(name, random.below(size + 100), bytes);
-      default: return write(name, size, bytes);
+  // Other calls overtake a third of the syncs.
+  void make_random_calls(Random& random) {
+    std::function<void()> end_sync;
+    for (char fill = 'A', last = static_cast<char>('A' + random.below(40)); fill < last; ++fill) {
+      if (end_sync && random.chance({1, 3})) std::exchange(end_sync, {})();
+      const FileCall call = disk.random_call(random, {"a", "b", "c"}, fill);
+      if (call.is_sync() && random.chance({1, 3})) {
+        end_sync = begin_sync(call);
+      } else {
+        make(call);
+      }
     }
   }
 
-  std::shared_ptr<DiskScratch> scratch = DiskScratch::shared();
-  FileTree tree;
-  DiskModel model;
-  FileNames names;
-  int files = 0;
-  std::function<void()> end_sync;
+  CalledTree disk;
+  DiskTwin twin;
+  std::vector<FileCall> calls;
 };
 
-TEST_CASE("a power failure leaves a state that ext4 in ordered mode may leave") {
+TEST_CASE("a power failure keeps what was synced, and leaves a version of each other sector") {
   const auto scratch = DiskScratch::shared();
-  int in_between = 0, with_holes = 0, without_loss = 0;
-  for (std::uint64_t seed = 1; seed <= 400; ++seed) {
-    CAPTURE(seed);
+  int older = 0, never_seen = 0, without_loss = 0;
+  for (std::uint64_t seed = 1; seed <= 600; ++seed) {
     Random random(seed);
-    DiskUnderTest disk;
-    for (char fill = 1, last = static_cast<char>(random.below(40)); fill < last; ++fill)
-      disk.random_call(random, fill);
-    DiskModel& model = disk.model;
-    const Listing everything = model.after(model.steps.size(), false);
-    const Listing least = model.after(model.committed, true);
-    REQUIRE((disk.listing() == everything));
+    TwinnedDisk both;
+    both.make_random_calls(random);
+    const std::vector<Listing> history = both.twin.history();
+    REQUIRE((both.disk.listing() == history.back()));
 
-    const bool torn = seed % 4 != 0;
-    const auto lost = disk.tree.power_failure(torn ? &random : nullptr);
-    const Listing found = disk.listing();
-    REQUIRE((torn ? model.allows(found) : found == least));
-    if (lost.empty()) REQUIRE((found == everything));
-    bool is_prefix = false;
-    for (std::size_t count = 1; count <= model.steps.size(); ++count)
-      is_prefix = is_prefix || found == model.after(count, false);
-    in_between += found != least && found != everything;
-    with_holes += found != least && !is_prefix;
-    without_loss += lost.empty();
+    const auto lost = both.disk.tree.power_failure(seed % 4 != 0 ? &random : nullptr);
+    const Listing found = both.disk.listing();
+    INFO("seed ", seed, "\n", text_of(both.calls), text_of(found));
+    CHECK(both.twin.allows(found));
+    if (lost.empty()) REQUIRE((found == history.back()));
+    const bool was_seen = std::find(history.begin(), history.end(), found) != history.end();
+    older += was_seen && found != history.back() ? 1 : 0;
+    never_seen += was_seen ? 0 : 1;
+    without_loss += lost.empty() ? 1 : 0;
 
-    CHECK(disk.tree.power_failure(&random).empty());
-    REQUIRE((disk.listing() == found));
+    CHECK(both.disk.tree.power_failure(&random).empty());
+    REQUIRE((both.disk.listing() == found));
   }
-  CHECK(in_between > 100);
-  CHECK(with_holes > 50);
+  CHECK(older > 50);
+  CHECK(never_seen > 100);
   CHECK(without_loss > 10);
 }
 
-TEST_CASE("the model of power failures refuses what ext4 does not do") {
-  DiskUnderTest disk;
-  disk.create("a");
-  disk.write("a", 0, "old");
-  disk.begin_sync("a")();
-  disk.create("b");
-  disk.write("b", 0, "new");
-  disk.rename("b", "a");
-  disk.write("a", 3, "er");
-  CHECK(disk.model.allows({{"a", "old"}, {"b", ""}}));
-  CHECK(disk.model.allows({{"a", "new"}}));
-  for (const std::string& bytes : {std::string(), std::string("newe"), std::string("new\0\0", 5)})
-    CHECK(!disk.model.allows({{"a", bytes}}));
+TEST_CASE("the twin of power failures refuses what ext4 does not do") {
+  TwinnedDisk both;
+  for (const FileCall& call : std::vector<FileCall>{{CallKind::create, "a"},
+                                                    {CallKind::write, "a", {}, 0, "old"},
+                                                    {CallKind::fsync, "a"},
+                                                    {CallKind::create, "b"},
+                                                    {CallKind::write, "b", {}, 0, "new"},
+                                                    {CallKind::rename, "b", "a"},
+                                                    {CallKind::write, "a", {}, 3, "er"}})
+    both.make(call);
+  CHECK(both.twin.allows({{"a", "old"}, {"b", ""}}));
+  CHECK(both.twin.allows({{"a", "new"}}));
+  CHECK(!both.twin.allows({}));
+  for (const char* bytes : {"", "newe", "ol", "nld"}) CHECK(!both.twin.allows({{"a", bytes}}));
+}
+
+std::string after_power_failure(const std::vector<FileCall>& calls) {
+  CalledTree disk;
+  for (const FileCall& call : calls) disk.make(call);
+  disk.tree.power_failure(nullptr);
+  return text_of(disk.listing());
+}
+
+TEST_CASE("a sync makes durable only what it guarantees") {
+  const std::vector<FileCall> start{{CallKind::create, "a"},
+                                    {CallKind::write, "a", {}, 0, std::string(8192, 'A')},
+                                    {CallKind::fsync, "a"}};
+  const auto after = [&](std::initializer_list<FileCall> more) {
+    std::vector<FileCall> calls = start;
+    calls.insert(calls.end(), more);
+    return after_power_failure(calls);
+  };
+  const FileCall overwrite{CallKind::write, "a", {}, 0, std::string(8192, 'B')};
+  const FileCall rename{CallKind::rename, "a", "b"};
+  CHECK(after({overwrite, {CallKind::msync, "a", {}, 4096}}) == "a: 4096*A 4096*B; ");
+  CHECK(after({rename, {CallKind::write, "b", {}, 0, "B"}, {CallKind::fdatasync, "b"}}) ==
+        "a: 1*B 8191*A; ");
+  CHECK(after({rename, {CallKind::fsync, "b"}}) == "b: 8192*A; ");
+  CHECK(after({{CallKind::create, "b"}, {CallKind::fsync, "a"}}) == "a: 8192*A; ");
+  CHECK(
+      after(
+          {{CallKind::resize, "a"}, overwrite, {CallKind::create, "b"}, {CallKind::fsync, "b"}}) ==
+      "a:; b:; ");
+}
+
+TEST_CASE("a failed sync drops its pages, although reads show them and the next sync succeeds") {
+  CalledTree disk;
+  disk.make({CallKind::create, "a"});
+  disk.make({CallKind::write, "a", {}, 0, std::string(8192, 'A')});
+  disk.make({CallKind::fsync, "a"});
+  disk.make({CallKind::write, "a", {}, 0, std::string(8200, 'B')});
+  disk.tree.fail_sync(disk.begin_sync({CallKind::fsync, "a"}));
+  disk.make({CallKind::write, "a", {}, 4096, "C"});
+  disk.make({CallKind::fsync, "a"});
+  CHECK(text_of(disk.listing()) == "a: 4096*B 1*C 4103*B; ");
+  CHECK(disk.tree.power_failure(nullptr).size() == 1);
+  CHECK(text_of(disk.listing()) == "a: 4096*A 1*C 4095*B 8*0; ");
+}
+
+TEST_CASE("names are written back within 10 s, and data within 35 s") {
+  for (const auto& [age, expected] :
+       std::map<int, std::string>{{4, ""}, {10, "a:; "}, {29, "a:; "}, {35, "a: 1*A; "}}) {
+    CalledTree disk;
+    disk.tree.set_time(Instant() + seconds(1), {});
+    disk.make({CallKind::create, "a"});
+    disk.make({CallKind::write, "a", {}, 0, "A"});
+    disk.tree.write_back(Instant() + seconds(1 + age));
+    disk.tree.power_failure(nullptr);
+    CHECK(text_of(disk.listing()) == expected);
+  }
 }
 
 TEST_CASE("with strict names, only a folder's sync makes its names durable") {
   for (const std::string synced : {"d/a", "d", ""}) {
     CAPTURE(synced);
-    DiskUnderTest disk(true);
-    disk.create("d", true);
-    disk.begin_sync("")();
-    disk.create("d/a");
-    disk.write("d/a", 0, "x");
-    disk.begin_sync("d/a")();
-    disk.create("b");
-    disk.begin_sync(synced)();
+    CalledTree disk(true);
+    for (const FileCall& call : std::vector<FileCall>{{CallKind::create_folder, "d"},
+                                                      {CallKind::fsync, ""},
+                                                      {CallKind::create, "d/a"},
+                                                      {CallKind::write, "d/a", {}, 0, "x"},
+                                                      {CallKind::fsync, "d/a"},
+                                                      {CallKind::create, "b"},
+                                                      {CallKind::fsync, synced}})
+      disk.make(call);
     const auto lost = disk.tree.power_failure(nullptr);
     Listing expected{{"d", ""}};
     if (synced == "d") expected["d/a"] = "x";
@@ -278,4 +304,4 @@ TEST_CASE("with strict names, only a folder's sync makes its names durable") {
 }
 
 }  // namespace
-}  // namespace lockstep::sim::programs
+}  // namespace lockstep::sim::programs::testing

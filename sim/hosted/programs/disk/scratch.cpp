@@ -1,9 +1,7 @@
 #include "sim/hosted/programs/disk/scratch.hpp"
 
 #include <dirent.h>
-#include <signal.h>
 #include <sys/statvfs.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -24,17 +22,10 @@ std::string scratch_parent() {
   return fits && access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp";
 }
 
-[[noreturn]] void remove_when_abandoned(const std::string& path, int lifeline) {
-  setsid();
-  for (const int number : {SIGINT, SIGTERM, SIGHUP}) signal(number, SIG_IGN);
-  dup2(lifeline, STDIN_FILENO);
-  closefrom(STDIN_FILENO + 1);
-  char byte = 0;
-  while (read(STDIN_FILENO, &byte, 1) < 0 && errno == EINTR) {
-  }
-  // A program that is being killed may still complete a call.
-  for (int tries = 0; tries < 100 && !remove_tree(path); ++tries) usleep(10'000);
-  _exit(0);
+std::string make_scratch_folder() {
+  std::string path = scratch_parent() + "/lockstep-disks-XXXXXX";
+  check_scratch(mkdtemp(path.data()) == nullptr ? -1 : 0);
+  return std::filesystem::canonical(path);
 }
 
 }  // namespace
@@ -46,22 +37,11 @@ std::shared_ptr<DiskScratch> DiskScratch::shared() {
   return scratch;
 }
 
-DiskScratch::DiskScratch() : path_(scratch_parent() + "/lockstep-disks-XXXXXX") {
-  check_scratch(mkdtemp(path_.data()) == nullptr ? -1 : 0);
-  path_ = std::filesystem::canonical(path_);
-  cleaner_ = fork();
-  if (cleaner_ == 0) remove_when_abandoned(path_, lifeline_.reader.get());
-  if (cleaner_ > 0) return;
-  rmdir(path_.c_str());
-  supervisor::throw_errno("cannot start a process");
-}
-
-DiskScratch::~DiskScratch() {
-  remove_tree(path_);
-  kill(cleaner_, SIGKILL);
-  while (waitpid(cleaner_, nullptr, 0) < 0 && errno == EINTR) {
-  }
-}
+DiskScratch::DiskScratch()
+    : path_(make_scratch_folder()), cleaner_([this](std::string_view) {
+        // A program that is being killed may still complete a call.
+        for (int tries = 0; tries < 100 && !remove_tree(path_); ++tries) usleep(10'000);
+      }) {}
 
 bool remove_tree(const std::string& path) {
   if (unlink(path.c_str()) == 0 || errno == ENOENT) return true;

@@ -1,12 +1,10 @@
 // The place on the host where the disks of a run keep their files.
 #pragma once
 
-#include <sys/types.h>
-
 #include <memory>
 #include <string>
 
-#include "sim/hosted/supervisor/launch.hpp"
+#include "sim/hosted/supervisor/cleaner.hpp"
 
 namespace lockstep::sim::programs {
 
@@ -16,7 +14,6 @@ class DiskScratch {
  public:
   [[nodiscard]] static std::shared_ptr<DiskScratch> shared();
   DiskScratch();
-  ~DiskScratch();
   DiskScratch(const DiskScratch&) = delete;
   DiskScratch& operator=(const DiskScratch&) = delete;
 
@@ -26,8 +23,7 @@ class DiskScratch {
  private:
   std::string path_;
   int paths_ = 0;
-  supervisor::Pipe lifeline_;
-  pid_t cleaner_ = -1;
+  supervisor::Cleaner cleaner_;
 };
 
 // Removes even folders whose permissions forbid that. Returns whether nothing is left.

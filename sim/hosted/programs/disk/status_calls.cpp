@@ -97,7 +97,7 @@ void FileCalls::disguise(const Call& call, struct stat& status) {
   const bool is_folder = S_ISDIR(status.st_mode);
   if (const File* const file = tree_.find(status)) {
     status.st_dev = makedev(disk_major, disk_minor + (file->in_memory ? 1 : 0));
-    status.st_ino = first_inode + file->id;
+    status.st_ino = first_inode + file->inode;
     if (!is_folder && file->references > 0) --status.st_nlink;  // its name in the attic
     status.st_mtim = file_time(file->modified);
     status.st_blksize = disk_page;
@@ -195,7 +195,7 @@ bool FileCalls::list(Call& call, const Kind&) {
     if (is_new) listed_names_.push_back(name);
     const File* const file = is_ours ? tree_.find(entry.first) : nullptr;
     std::memset(&record, 0, sizeof record);
-    record.d_ino = !is_ours ? entry.first : first_inode + (file == nullptr ? 0 : file->id);
+    record.d_ino = !is_ours ? entry.first : first_inode + (file == nullptr ? 0 : file->inode);
     record.d_off = number->second;
     record.d_reclen = static_cast<unsigned short>(size);
     record.d_type = entry.second;

@@ -4,13 +4,19 @@
 
 namespace lockstep::sim::programs {
 
-std::uint64_t SyncQueue::begin(Instant now, std::vector<FileTree::Id> files, std::string label,
-                               bool fails) {
-  DiskEvent event{DiskEvent::Kind::sync_began, now, ++count_, std::move(label)};
-  const FileTree::Order upto = tree_.begin_sync(files, event.bytes);
+std::uint64_t SyncQueue::begin(Instant now, FileTree::Sync scope, std::string label, bool fails) {
+  scope = tree_.begin_sync(std::move(scope));
+  if (fails) {
+    // The pages of earlier syncs are already on their way.
+    for (const Sync& earlier : running_) {
+      if (earlier.event.kind == DiskEvent::Kind::sync_ended) tree_.end_sync(earlier.scope);
+    }
+    tree_.fail_sync(scope);
+  }
+  DiskEvent event{DiskEvent::Kind::sync_began, now, ++count_, std::move(label), scope.bytes};
   events_.push_back(event);
   event.kind = fails ? DiskEvent::Kind::sync_failed : DiskEvent::Kind::sync_ended;
-  Sync& sync = running_.emplace_back(Sync{std::move(event), std::move(files), upto});
+  Sync& sync = running_.emplace_back(Sync{std::move(event), std::move(scope)});
   if (!stalled_) schedule(sync, now);
   advance(now);
   return count_;
@@ -42,7 +48,7 @@ void SyncQueue::advance(Instant now) {
   for (auto end = next_end(); end && *end <= now; end = next_end()) {
     const auto sync = std::find_if(running_.begin(), running_.end(),
                                    [&](const Sync& one) { return one.end == end; });
-    if (sync->event.kind == DiskEvent::Kind::sync_ended) tree_.end_sync(sync->files, sync->upto);
+    if (sync->event.kind == DiskEvent::Kind::sync_ended) tree_.end_sync(sync->scope);
     sync->event.at = *end;
     events_.push_back(std::move(sync->event));
     running_.erase(sync);

@@ -12,11 +12,12 @@ class SyncQueue {
       : settings_(settings), tree_(tree), events_(events) {}
 
   // Returns the sync's number.
-  std::uint64_t begin(Instant now, std::vector<FileTree::Id> files, std::string label, bool fails);
+  std::uint64_t begin(Instant now, FileTree::Sync scope, std::string label, bool fails);
   // Nothing while the sync is stalled, and a past instant once it has ended.
   [[nodiscard]] std::optional<Instant> end_of(std::uint64_t number) const;
   [[nodiscard]] std::optional<Instant> next_end() const;
   [[nodiscard]] bool is_busy() const { return !running_.empty(); }
+  [[nodiscard]] bool is_stalled() const { return stalled_; }
 
   void advance(Instant now);  // ends the syncs that are due
   // Returns whether a sync was waiting for the end of the stall.
@@ -26,8 +27,7 @@ class SyncQueue {
  private:
   struct Sync {
     DiskEvent event;  // its end
-    std::vector<FileTree::Id> files;
-    FileTree::Order upto = 0;
+    FileTree::Sync scope;
     std::optional<Instant> end = {};
   };
   void schedule(Sync& sync, Instant now);

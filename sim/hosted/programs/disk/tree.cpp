@@ -59,12 +59,6 @@ FileTree::File* FileTree::find(ino_t real_inode) {
   return found == by_inode_.end() ? nullptr : &file_with(found->second);
 }
 
-std::vector<FileTree::Id> FileTree::all_files() const {
-  std::vector<Id> all;
-  for (const File& file : files_) all.push_back(file.id);
-  return all;
-}
-
 FileTree::File* FileTree::find(const std::string& path) {
   if (path.empty()) return &file_with(root_id);
   const auto found = names_.find(entry_of(path));
@@ -104,11 +98,14 @@ void FileTree::created(const std::string& path) {
   File& file = files_.emplace_back(File{.id = files_.size() + 1,
                                         .mode = status.st_mode,
                                         .modified = wall_clock_,
-                                        .in_memory = file_with(entry.folder).in_memory});
+                                        .in_memory = file_with(entry.folder).in_memory,
+                                        .inode = ++last_inode_});
   device_ = status.st_dev;
   by_inode_[status.st_ino] = file.id;
   if (!S_ISDIR(file.mode)) check_scratch(link((root_ + path).c_str(), attic_path(file).c_str()));
   record({.what = "its creation", .file = file.id, .entries = {{entry, file.id}}});
+  file.layout_changed = order_;
+  file.stamped = wall_clock_;
 }
 
 void FileTree::linked(File& file, const std::string& path) {
@@ -136,7 +133,9 @@ void FileTree::record(NameChange change) {
   change.order = ++order_;
   change.at = now_;
   for (const auto& [entry, id] : change.entries) {
-    file_with(entry.folder).modified = wall_clock_;
+    File& folder = file_with(entry.folder);
+    folder.modified = wall_clock_;
+    folder.inode_changed = folder.layout_changed = order_;
     if (id == 0) {
       names_.erase(entry);
     } else {
@@ -145,6 +144,7 @@ void FileTree::record(NameChange change) {
       ++file_with(id).references;
     }
   }
+  file_with(change.file).inode_changed = order_;
   if (file_with(change.file).in_memory) return apply(change);
   pending_.push_back(std::move(change));
 }
@@ -162,6 +162,7 @@ void FileTree::release(File& file) {
   if (!S_ISDIR(file.mode)) check_scratch(unlink(attic_path(file).c_str()));
   file.changes = std::vector<Change>();
   file.pages.reset();
+  file.stale.clear();
 }
 
 void FileTree::write(File& file, const FileContents& contents, off_t offset,
@@ -172,6 +173,14 @@ void FileTree::write(File& file, const FileContents& contents, off_t offset,
   compare_pages(file, contents, offset, end);
   Change change{++order_, now_, false, offset, end, size, {}};
   if (offset < size) change.replaced.push_back({offset, contents.read(offset, end)});
+  change.fills_hole = file.holes.first_in(offset, end).has_value();
+  file.holes.add(std::max(page_end(size), page_end(file.reserved)), page_start(offset));
+  file.holes.remove(page_start(offset), page_end(end));
+  // The time of a file changes only with the kernel's ticks, which are at most this far apart.
+  if (wall_clock_ - file.stamped >= milliseconds(10)) {
+    file.stamped = wall_clock_;
+    file.inode_changed = order_;
+  }
   file.changes.push_back(std::move(change));
   contents.write(offset, bytes);
   remember_pages(file, contents, offset, end);
@@ -186,7 +195,9 @@ void FileTree::resize(File& file, off_t size) {
   if (file.in_memory) return contents.resize(size);
   compare_pages(file, contents, size, old_size);
   file.changes.push_back({++order_, now_, true, 0, size, old_size, contents.pages(size, old_size)});
-  if (size == 0 && !strict_names_) emptied_.insert(file.id);
+  file.inode_changed = file.layout_changed = order_;
+  file.holes.remove(page_end(size), page_end(old_size));
+  file.holes.add(std::max(page_end(old_size), page_end(file.reserved)), page_end(size));
   contents.resize(size);
   remember_pages(file, contents, size, old_size);
 }
@@ -224,7 +235,15 @@ void FileTree::compare_pages(File& file, const FileContents& contents, off_t fro
     if (offset >= size || (page != file.pages->end() && page->second == bytes)) continue;
     const off_t end = std::min(offset + disk_page, size);
     bytes.resize(static_cast<std::size_t>(end - offset));
-    file.changes.push_back({++order_, now_, false, offset, end, size, {{offset, bytes}}});
+    file.changes.push_back({++order_,
+                            now_,
+                            false,
+                            offset,
+                            end,
+                            size,
+                            {{offset, bytes}},
+                            file.holes.first_in(offset, end).has_value()});
+    file.holes.remove(offset, offset + disk_page);
   }
 }
 
@@ -232,67 +251,6 @@ void FileTree::compare_pages(File& file) {
   if (!file.pages) return;
   const FileContents contents = open(file);
   compare_pages(file, contents, 0, contents.size());
-}
-
-FileTree::Order FileTree::begin_sync(const std::vector<Id>& files, std::uint64_t& bytes) {
-  for (const Id id : files) {
-    compare_pages(file_with(id));
-    for (const Change& change : file_with(id).changes)
-      bytes += change.resizes ? 0 : static_cast<std::uint64_t>(change.end - change.offset);
-  }
-  return order_;
-}
-
-void FileTree::end_sync(const std::vector<Id>& files, Order upto) {
-  for (const Id id : files) {
-    File& file = file_with(id);
-    forget_changes(file, upto);
-    if (strict_names_ && S_ISDIR(file.mode)) commit_folder(id, upto);
-  }
-  if (!strict_names_) commit(upto);
-}
-
-void FileTree::forget_changes(File& file, Order upto) {
-  std::erase_if(file.changes, [&](const Change& change) { return change.order <= upto; });
-}
-
-// Before ext4 commits a file's replacement, by a rename or by emptying and rewriting the file, it
-// writes the new data (auto_da_alloc).
-void FileTree::commit(Order upto) {
-  committed_ = std::max(committed_, upto);
-  std::erase_if(emptied_, [&](Id id) {
-    File& file = file_with(id);
-    const auto empties = [](const Change& change) { return change.resizes && change.end == 0; };
-    const auto first = std::find_if(file.changes.begin(), file.changes.end(), empties);
-    if (first != file.changes.end() && first->order <= upto) forget_changes(file, upto);
-    return std::none_of(file.changes.begin(), file.changes.end(), empties);
-  });
-  for (const NameChange& change : pending_) {
-    if (change.order > upto) break;
-    if (change.replaces && !strict_names_) forget_changes(file_with(change.file), change.order);
-    apply(change);
-  }
-  std::erase_if(pending_, [&](const NameChange& change) { return change.order <= upto; });
-}
-
-// Commits the changes to one folder's names, and the earlier changes on which they build.
-void FileTree::commit_folder(Id folder, Order upto) {
-  std::set<Entry> needed;
-  std::set<Order> chosen;
-  for (auto change = pending_.rbegin(); change != pending_.rend(); ++change) {
-    const auto counts = [&](const std::pair<Entry, Id>& entry) {
-      return entry.first.folder == folder || needed.contains(entry.first);
-    };
-    if (change->order > upto ||
-        std::none_of(change->entries.begin(), change->entries.end(), counts))
-      continue;
-    chosen.insert(change->order);
-    for (const auto& entry : change->entries) needed.insert(entry.first);
-  }
-  for (const NameChange& change : pending_) {
-    if (chosen.contains(change.order)) apply(change);
-  }
-  std::erase_if(pending_, [&](const NameChange& change) { return chosen.contains(change.order); });
 }
 
 }  // namespace lockstep::sim::programs

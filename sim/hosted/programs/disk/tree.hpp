@@ -6,7 +6,8 @@
 // unlink that is not durable.
 //
 // The rules are those of ext4 in ordered mode. Names and explicit changes of size become durable in
-// their order, and any sync commits the earlier ones. Data becomes durable with its file's sync.
+// their order, when the journal is committed. A sync makes its range of data durable, and commits
+// only as much of the journal as its file needs.
 // Paths are absolute, as the programs see them, and free of symbolic links, "." and "..".
 #pragma once
 
@@ -14,6 +15,7 @@
 
 #include <compare>
 #include <deque>
+#include <limits>
 #include <map>
 #include <set>
 
@@ -38,6 +40,12 @@ class FileTree {
     off_t offset = 0, end = 0;  // of a write
     off_t old_size = 0;
     std::vector<Extent> replaced;
+    bool fills_hole = false;
+  };
+  // A page that a sync of a range has written.
+  struct Flushed {
+    Order upto = 0;
+    off_t end = 0;  // of the page, or of the file at that time
   };
   struct File {
     Id id = 0;
@@ -50,6 +58,30 @@ class FileTree {
     std::vector<Change> changes = {};
     // If it is mapped for writing: its pages as last seen, by offset, without those of zeros.
     std::optional<std::map<off_t, std::string>> pages = {};
+    Ranges holes = {};  // whole pages
+    // The latest changes that fsync() and fdatasync() must commit.
+    Order inode_changed = 0, layout_changed = 0;
+    Duration stamped = {};  // the time of its last change, by the kernel's coarse clock
+    std::map<off_t, Flushed> flushed = {};
+    // What the disk has of the pages that a failed sync has marked as clean.
+    std::map<off_t, std::string> stale = {};
+    int failed_syncs = 0;
+    Instant sync_failed = {};  // the latest one
+    Order committed = 0;       // for this file; with strict names, it may be ahead of the journal
+    std::size_t inode = 1;     // as the programs see it, less a constant
+  };
+  struct Sync {
+    struct Part {
+      Id file = 0;
+      off_t from = 0, to = std::numeric_limits<off_t>::max();
+      off_t size = 0;  // of the file, when the sync began
+    };
+    std::vector<Part> parts;
+    bool only_data = false;  // as fdatasync()
+    bool commits_all = false;
+    // begin_sync() fills in these.
+    Order data = 0, journal = 0;  // the changes that it covers
+    std::uint64_t bytes = 0;
   };
 
   // Creates the real folder, which the destructor removes.
@@ -67,7 +99,6 @@ class FileTree {
   [[nodiscard]] File* find(const struct stat& status);
   [[nodiscard]] File* find(const std::string& path);
   [[nodiscard]] File* find(ino_t real_inode);
-  [[nodiscard]] std::vector<Id> all_files() const;
   [[nodiscard]] std::string path_of(const File& file) const;
   [[nodiscard]] std::string label_of(const File& file) const;  // relative to the node's folder
   [[nodiscard]] FileContents open(const File& file) const;
@@ -84,11 +115,19 @@ class FileTree {
   // From now on, the file may change without any call. Its pages are compared when it matters.
   void mapped(File& file);
 
-  // A sync covers the changes up to the result. Adds the size of the files' unsynced writes.
-  [[nodiscard]] Order begin_sync(const std::vector<Id>& files, std::uint64_t& bytes);
-  void end_sync(const std::vector<Id>& files, Order upto);
+  // durability.cpp
+  [[nodiscard]] Sync everything() const;
+  [[nodiscard]] Sync begin_sync(Sync sync);
+  void end_sync(const Sync& sync);
+  // Marks the unsynced pages of the sync's files as clean, without writing them.
+  void fail_sync(const Sync& sync);
+  void write_back(Instant now);
 
   std::vector<LostChanges> power_failure(Random* torn);
+
+  // image.cpp
+  [[nodiscard]] DiskImage image();
+  void load(const DiskImage& image);  // REQUIRES: the tree is new, and had no initial files.
 
  private:
   struct NameChange {
@@ -108,30 +147,34 @@ class FileTree {
   void record(NameChange change);
   void apply(const NameChange& change);
   void release(File& file);
-  void commit(Order upto);
-  void commit_folder(Id folder, Order upto);
-  static void forget_changes(File& file, Order upto);
   void compare_pages(File& file, const FileContents& contents, off_t from, off_t to);
   void compare_pages(File& file);
   static void remember_pages(File& file, const FileContents& contents, off_t from, off_t to);
 
+  // durability.cpp
+  void commit(Order upto);
+  void commit_folder(Id folder, Order upto);
+  static void forget_changes(File& file, Order upto);
+  void flush(File& file, const Sync::Part& part, const Sync& sync);
+
   // power_failure.cpp
   [[nodiscard]] Order choose_commit(Random* torn) const;
-  [[nodiscard]] LostChanges restore(const File& file, Order upto, Random* torn) const;
+  static LostChanges restore(const File& file, const FileContents& contents, Order upto,
+                             Random* torn);
   void rebuild();
   void build(File& folder, const std::string& path);
 
   std::string folder_, root_;
   supervisor::Descriptor attic_;
   bool strict_names_;
-  Instant now_;
+  Instant now_, written_back_;
   Duration wall_clock_;
   std::deque<File> files_;  // by id
+  std::size_t last_inode_ = 1;
   dev_t device_ = 0;
   std::map<ino_t, Id> by_inode_;
   std::map<Entry, Id> names_, durable_names_;
   std::vector<NameChange> pending_;
-  std::set<Id> emptied_;  // files that were truncated to nothing since the latest commit
   Order order_ = 0, committed_ = 0;
 };
 

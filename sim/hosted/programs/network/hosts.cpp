@@ -26,6 +26,7 @@ void Hosts::add(NodeId host, const std::vector<std::uint16_t>& ports) {
 }
 
 std::optional<Ip> Hosts::ip_named(const std::string& name) const {
+  if (const auto named = names_.find(name); named != names_.end()) return ip_of(named->second);
   for (const auto& [id, host] : hosts_) {
     if (display_name(id) == name) return host.ip;
   }

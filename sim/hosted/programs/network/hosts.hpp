@@ -26,6 +26,7 @@ class Hosts {
 
   // Add every node and client before the run starts. `ports` are those that the scenario names.
   void add(NodeId host, const std::vector<std::uint16_t>& ports = {});
+  void add_name(NodeId host, const std::string& name) { names_[name] = host; }  // in lower case
 
   // The first node has 10.0.0.1, and the first client has 10.128.0.1.
   [[nodiscard]] Ip ip_of(NodeId host) const { return hosts_.at(host).ip; }
@@ -50,6 +51,7 @@ class Hosts {
   };
   std::map<NodeId, Host> hosts_;
   std::map<Ip, NodeId> by_ip_;
+  std::map<std::string, NodeId> names_;  // besides n1, c1 and so on
   std::vector<NodeId> by_rank_;
   std::uint32_t nodes_ = 0, clients_ = 0;
   std::map<std::uint16_t, std::set<NodeId>> named_;

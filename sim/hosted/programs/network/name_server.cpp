@@ -4,7 +4,8 @@
 
 namespace lockstep::sim::programs {
 
-std::optional<std::string> answer_name_query(const Hosts& hosts, std::string_view query) {
+std::optional<std::string> answer_name_query(const Hosts& hosts, std::string_view query,
+                                             std::set<std::string>& unknown) {
   using namespace std::string_view_literals;
   constexpr std::size_t header_size = 12, type_and_class_size = 4;
   std::string name;
@@ -19,6 +20,7 @@ std::optional<std::string> answer_name_query(const Hosts& hosts, std::string_vie
   if (++at + type_and_class_size > query.size()) return std::nullopt;
 
   const std::optional<Ip> ip = hosts.ip_named(name);
+  if (!ip && !name.ends_with(".arpa")) unknown.insert(name);
   const bool has_record = ip && query.substr(at, 2) == "\0\1"sv;  // of type A
   std::string reply(query.substr(0, 2));
   reply += ip ? "\x85\x80"sv : "\x85\x83"sv;  // an authoritative answer, or "no such name"

@@ -180,7 +180,8 @@ void Transport::deliver_datagram(NodeId from, const Packet& packet) {
   } else if (socket == nullptr) {
     Packet reply = refusal_of(packet, PacketKind::unreachable);
     const bool is_query = from == self_ && packet.to == name_server_address;
-    if (auto answer = is_query ? answer_name_query(hosts_, packet.bytes.view()) : std::nullopt) {
+    if (auto answer = is_query ? answer_name_query(hosts_, packet.bytes.view(), unknown_names_)
+                               : std::nullopt) {
       reply.kind = PacketKind::datagram;
       reply.bytes = std::move(*answer);
     }

@@ -115,6 +115,10 @@ class Transport {
   // The open sockets whose status may have changed since the last call.
   [[nodiscard]] std::set<SocketId> take_changed() { return std::exchange(changed_, {}); }
   [[nodiscard]] std::set<std::uint16_t> open_ports() const;  // of listeners and UDP sockets
+  // The host names that the DNS server was asked for and does not know, since the last call.
+  [[nodiscard]] std::set<std::string> take_unknown_names() {
+    return std::exchange(unknown_names_, {});
+  }
   [[nodiscard]] bool has_local_connections() const { return local_connections_ > 0; }
   [[nodiscard]] std::size_t socket_count() const { return sockets_.size(); }  // with closed ones
 
@@ -152,6 +156,7 @@ class Transport {
   std::vector<OutgoingPacket> outgoing_;
   std::vector<Packet> local_;
   std::vector<ConnectionEvent> events_;
+  std::set<std::string> unknown_names_;
 };
 
 }  // namespace lockstep::sim::programs

@@ -41,7 +41,9 @@ bool SocketRelay::create(Call& call) {
   if (call.number() == SYS_socketpair) {
     call.answer(-EOPNOTSUPP);
   } else if (const int error = refusal_of_socket(family, type, protocol)) {
-    if (protocol != multipath_tcp)
+    // Tools such as ss then read the tables in /proc/net.
+    const bool asks_for_sockets = family == AF_NETLINK && protocol == NETLINK_SOCK_DIAG;
+    if (protocol != multipath_tcp && !asks_for_sockets)
       call.report("asks for a socket of family " + std::to_string(family) + ", type " +
                   std::to_string(type) + " and protocol " + std::to_string(protocol) +
                   ", which is refused");

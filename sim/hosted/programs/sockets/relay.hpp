@@ -14,6 +14,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "sim/hosted/programs/network/transport.hpp"
@@ -33,6 +34,7 @@ class Relay : public supervisor::Extension {
   virtual void deliver(NodeId from, const Packet& packet) = 0;
   [[nodiscard]] virtual std::vector<OutgoingPacket> take_packets() = 0;
   [[nodiscard]] virtual std::vector<ConnectionEvent> take_events() = 0;
+  [[nodiscard]] virtual std::set<std::string> take_unknown_names() = 0;
   [[nodiscard]] virtual std::optional<Instant> deadline() const = 0;
   [[nodiscard]] virtual std::set<std::uint16_t> open_ports() const = 0;  // see Transport
 

@@ -27,6 +27,7 @@ class SocketRelay final : public Relay {
   void deliver(NodeId from, const Packet& packet) override;
   std::vector<OutgoingPacket> take_packets() override { return transport_.take_packets(); }
   std::vector<ConnectionEvent> take_events() override { return transport_.take_events(); }
+  std::set<std::string> take_unknown_names() override { return transport_.take_unknown_names(); }
   std::optional<Instant> deadline() const override { return transport_.deadline(); }
   std::set<std::uint16_t> open_ports() const override { return transport_.open_ports(); }
   void program_ended() override;
@@ -34,6 +35,7 @@ class SocketRelay final : public Relay {
   std::vector<long> calls() const override;
   bool handle(supervisor::Call& call) override;
   void settle(Instant /*now*/) override { notice_closes(); }
+  std::optional<std::string> table(std::string_view name) const override;  // tables.cpp
   std::optional<Offer> offer(const supervisor::OpenFile& file, std::size_t most) override;
   void use_offer(const supervisor::OpenFile& file, std::size_t read,
                  std::string_view written) override;

@@ -275,7 +275,8 @@ TEST_CASE("damaged DNS queries") {
                    "ab\1\0\0\1\0\0\0\0\0\0\2n1\3org\0\0\34\0\1"sv};
   const Views words{"\0"sv, "\1", "\xC0\x0C", "\x3F", "\xFF"};
   try_damaged(12, good, words, [&](std::string_view query) {
-    return programs::answer_name_query(hosts, query).has_value();
+    std::set<std::string> unknown;
+    return programs::answer_name_query(hosts, query, unknown).has_value();
   });
 }
 
