@@ -53,8 +53,8 @@ std::vector<std::string> faults_of_programs(const ProtocolFormat& format) {
   if (runs_maelstrom(format))
     return {"partition", "lose", "delay", "pause", "clock", "crash", "duplicate", "reorder"};
   if (!runs_programs(format)) return {};
-  return {"partition", "lose", "delay",     "pause",      "clock",    "kill",
-          "crash",     "torn", "slow_disk", "stall_disk", "full_disk"};
+  return {"partition", "lose", "delay",     "pause",      "clock",     "kill",
+          "crash",     "torn", "slow_disk", "stall_disk", "full_disk", "fail_sync"};
 }
 
 FuzzLimits read_fuzz_limits(Reader fuzz, const ProtocolFormat& format, std::uint32_t nodes,

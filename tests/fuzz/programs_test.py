@@ -63,13 +63,14 @@ def injected(campaign):
 
 
 def controls_pass(run, checks):
-    answer = run("fuzz", "store.json", "--seeds", "1..23", "--twice", 30, "--no-write", "--json", *CORRECT)
+    answer = run("fuzz", "store.json", "--seeds", "1..23", "--twice", 30, "--no-write", "--json", *CORRECT,
+                 "--without", "crash-points")
     told = answer.json()
     checks.equal((answer.code, told["runs"]), (0, 23), "the correct server passes", told["firsts"])
     checks.that(told["twice"] > 1 and told["repeated"] == told["twice"], "its runs repeat", told["twice"])
     checks.equal(injected(told),
-                 {"crash", "kill", "partition", "pause", "clock", "slow_disk", "stall_disk", "full_disk", "lose",
-                  "delay"}, "23 seeds inject every kind of fault")
+                 {"crash", "kill", "partition", "pause", "clock", "slow_disk", "stall_disk", "full_disk", "fail_sync",
+                  "lose", "delay"}, "23 seeds inject every kind of fault")
     kills = run("fuzz", "store.json", "--seeds", "1..5", "--no-write", "--json", "--set", "fuzz.faults=kill")
     checks.equal((kills.code, injected(kills.json())), (0, {"kill"}), "the hasty server survives kills")
 

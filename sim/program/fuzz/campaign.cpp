@@ -11,6 +11,7 @@
 #include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/worker_pool.hpp"
 #include "sim/program/fuzz/corpus.hpp"
+#include "sim/program/fuzz/crash_points.hpp"
 #include "sim/program/fuzz/fault_effects.hpp"
 #include "sim/program/fuzz/generation.hpp"
 #include "sim/program/fuzz/programs.hpp"
@@ -81,7 +82,7 @@ std::string answer_walk(const CampaignPlan& plan, const guided::Recipe& recipe) 
   Json answer = answer_of(walked.walked, walked.outcome);
   answer["seen"] = NeverSeen::seen_in(walked.walked, walked.outcome, events);
   answer["feedback"] = guided::encode(guided::Feedback{steps});
-  answer["walk"] = std::move(walked.report);
+  answer["report"] = std::move(walked.report);
   return write_json(answer) + '\n' + (walked.outcome.verdict == RunVerdict::pass ? "" : text);
 }
 
@@ -90,6 +91,7 @@ std::string answer_walk(const CampaignPlan& plan, const guided::Recipe& recipe) 
 std::string perform(const CampaignPlan& plan, const std::string& task) {
   std::string name = "stored", text = task.substr(1);
   bool is_observed = task.starts_with('-');  // a stored run, but not a stored finding
+  std::optional<guided::Recipe> at_crash_point;
   std::optional<std::string> difference;     // set if this worker also does the second run
   if (text.starts_with('[')) {
     const guided::Recipe recipe = guided::decode_recipe(Json::parse(text));
@@ -100,6 +102,7 @@ std::string perform(const CampaignPlan& plan, const std::string& task) {
     if (is_walk(recipe)) return answer_walk(plan, recipe);
     name = "seed-" + std::to_string(recipe.seed);
     text = write_json(scenario_of(plan, recipe));
+    if (is_for_crash_point(recipe)) at_crash_point = recipe;
     is_observed = recipe.method != guided::Recipe::Method::broad;
     if (!plan.programs.empty() && is_run_twice(plan, recipe.seed)) difference.emplace();
   }
@@ -108,10 +111,13 @@ std::string perform(const CampaignPlan& plan, const std::string& task) {
   RunOptions options = options_of(plan, task.starts_with('+'));
   std::optional<guided::Observer> observer;
   if (is_observed) options.observers.push_back(&observer.emplace(scenario));
+  hosted::PhaseObserver phases;
+  if (at_crash_point) options.observers.push_back(&phases);
   hosted::SeenEvents events(options);
   const Outcome outcome = difference ? execute_twice(scenario, options, *difference)
                                      : execute(scenario, FabricKind::loop, options);
   Json answer = answer_of(scenario, outcome);
+  if (at_crash_point) answer["report"] = crash_point_report(*at_crash_point, phases);
   if (difference) answer["difference"] = *difference;
   answer["seen"] = NeverSeen::seen_in(scenario, outcome, events);
   guided::Feedback feedback{outcome.steps};
@@ -364,10 +370,14 @@ class Campaign {
     ++result_.runs;
     if (answered) add(told);
     const guided::Feedback feedback = feedback_in(answer, told);
-    ++result_.strategy_runs[strategy_of(plan_, run.recipe)];
+    const Json learnt = answered ? told.value("report", Json()) : Json();
+    const bool has_met_point = is_for_crash_point(run.recipe) && !learnt.is_null();
+    ++result_.strategy_runs[has_met_point ? learnt.value("strategy", "")
+                                          : strategy_of(plan_, run.recipe)];
+    if (has_met_point) result_.points_in_recoveries += learnt.at("points").get<std::uint64_t>();
     if (keeps_runs_ && !is_walk(run.recipe))
       plan_.corpus->offer({feedback.scenario, run.recipe.pace, states_reached(feedback)});
-    scheduler_.add(run.recipe, feedback, answered ? told.value("walk", Json()) : Json());
+    scheduler_.add(run.recipe, feedback, learnt);
     if (end.kind == RunEnd::Kind::undecided) {
       ++result_.undecided;
       if (!result_.first_undecided) {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -30,6 +31,7 @@ constexpr int slow_run_factor = 10;
 constexpr std::size_t campaign_warnings = 20;  // the most that a campaign keeps
 
 class Corpus;
+struct CrashPoints;
 
 struct CampaignPlan {
   // On an engine, one process replays the corpus, and others run the seeds.
@@ -57,6 +59,7 @@ struct CampaignPlan {
   // The values of `base` that guided runs keep. Without this, all runs are variations of `base`.
   std::optional<Overrides> kept = {};
   std::map<std::string, std::string> misfits = {};  // why the fixed values fit no run of a strategy
+  std::shared_ptr<const CrashPoints> crash_points = {};  // null if the campaign does not try each
 };
 
 struct Finding {
@@ -92,6 +95,7 @@ struct CampaignResult {
   std::string incomplete = {};  // says which shards are missing; the campaign then cannot pass
   std::uint64_t differed = 0;   // of the runs in `twice`
   std::map<std::string, std::uint64_t> strategy_runs = {};
+  std::uint64_t points_in_recoveries = 0;  // that the runs for crash points have seen
 };
 
 // Whether the scenario of a seed depends on the campaign's earlier runs (sim/search/guided).

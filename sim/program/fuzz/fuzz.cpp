@@ -18,6 +18,7 @@
 #include "sim/program/common/whole_files.hpp"
 #include "sim/program/fuzz/campaign.hpp"
 #include "sim/program/fuzz/corpus.hpp"
+#include "sim/program/fuzz/crash_points.hpp"
 #include "sim/program/fuzz/distributed.hpp"
 #include "sim/program/fuzz/fault_effects.hpp"
 #include "sim/program/fuzz/findings.hpp"
@@ -32,6 +33,7 @@
 #include "sim/program/words.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/search/fuzz/draw_programs.hpp"
 #include "sim/search/fuzz/pretty.hpp"
 #include "sim/search/walk/walk.hpp"
 #include "sim/world/byzantine/declaration.hpp"
@@ -104,18 +106,19 @@ void require_room_for_rounds(const CampaignPlan& plan) {
 void read_strategies(const FuzzFlags& flags, CampaignPlan& plan) {
   const std::vector<std::string>& without = flags.without;
   std::vector<std::string_view> known(guided::strategy_names.begin(), guided::strategy_names.end());
-  known.insert(known.end(),
-               {walk::strategy_name, hosted::membership, hosted::transfers, hosted::compaction});
+  known.insert(known.end(), {walk::strategy_name, crash_point_strategy, hosted::membership,
+                             hosted::transfers, hosted::compaction});
   for (const std::string& name : without) {
     if (std::find(known.begin(), known.end(), name) == known.end())
       throw BadUsage(fmt::format("--without: expected one of {}, not {}", fmt::join(known, ", "),
                                  in_quotes(name)));
   }
-  if (!without.empty() && !is_guided(plan))
+  const bool tests_servers = plan.base && runs_programs(*plan.base);
+  if (!without.empty() && !is_guided(plan) && !tests_servers)
     throw BadUsage("--without: the campaign has only one strategy; omit the flag");
   plan.strategies = {without};
   find_misfits(plan);
-  if (!plan.strategies.has(guided::Strategy::broad) && !has_dense_runs(plan)) {
+  if (!plan.strategies.has(guided::Strategy::broad) && !has_dense_runs(plan) && !tests_servers) {
     throw BadUsage("--without broad: the campaign has no dense runs either (" +
                    obstacle_to(plan, "dense") + "); keep one of the two");
   }
@@ -190,7 +193,12 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
   plan.dies = flags.dies;
   plan.hangs = flags.hangs;
   if (flags.shard_result) plan.part = CampaignPlan::Part::seeds;
-  if (!plan.programs.empty()) find_start_of_service(plan);
+  if (plan.programs.empty()) return plan;
+  find_start_of_service(plan);
+  if (!plan.strategies.has(guided::Strategy::broad) && !plan.crash_points) {
+    throw BadUsage("--without broad: the campaign has no crash points either (" +
+                   obstacle_to(plan, crash_point_strategy) + "); omit the flag");
+  }
   return plan;
 }
 

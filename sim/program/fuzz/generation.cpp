@@ -11,6 +11,7 @@
 
 #include "sim/base/process/programs.hpp"
 #include "sim/hosted/administration/generator.hpp"
+#include "sim/program/fuzz/crash_points.hpp"
 #include "sim/program/fuzz/programs.hpp"
 #include "sim/program/fuzz/strategies.hpp"
 #include "sim/scenario/fault_bound.hpp"
@@ -163,6 +164,7 @@ Json drawn_scenario(const CampaignPlan& plan, std::uint64_t seed) {
 }
 
 Json scenario_of(const CampaignPlan& plan, const guided::Recipe& recipe) {
+  if (is_for_crash_point(recipe)) return crash_point_scenario(plan, recipe);
   if (recipe.method == guided::Recipe::Method::broad) return drawn_scenario(plan, recipe.seed);
   if (recipe.method == guided::Recipe::Method::walk) return walked_scenario(plan, recipe);
   guided::Recipe attempt = recipe;

@@ -22,7 +22,8 @@ constexpr int program_campaign_minutes = 5;
 [[nodiscard]] std::string folder_of_findings(const CampaignPlan& plan);
 
 // Runs `plan.base` once without faults. Unless it sets fuzz.from, faults then begin when the
-// servers have started to serve. Throws ScenarioError if the programs cannot run or never serve.
+// servers have started to serve. Also plans the rounds and crash points of servers. Throws
+// ScenarioError if the programs cannot run or never serve.
 void find_start_of_service(CampaignPlan& plan);
 
 // Programs would inherit a limit on the address space, of which many reserve far more than they

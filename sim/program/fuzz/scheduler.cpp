@@ -55,6 +55,7 @@ StrategyScheduler::StrategyScheduler(const CampaignPlan& plan) : plan_(plan) {
     walks_.emplace(plan.strategies);
     walk_percent_ = walk_percent_for(fault_model_of(plan));
   }
+  if (plan.crash_points) crash_points_.emplace(*plan.crash_points);
   // Such protocols tune the broad generator to reach all of their coverage conditions.
   prefers_broad_ = (!definition || (is_built_in(plan.protocol) && !plan.base)) &&
                    plan.strategies.has(guided::Strategy::broad);
@@ -70,12 +71,14 @@ bool StrategyScheduler::ready() const { return all_runs_.ready() && other_runs_.
 
 guided::Recipe StrategyScheduler::next(std::uint64_t seed) {
   check(ready(), "a recipe waits for the results that it depends on");
+  if (crash_points_) return next_for_servers(seed);
   if (auto walk = walks_ ? next_walk(seed) : std::nullopt) return *std::move(walk);
   return dense_ ? next_dense_or_broad(seed) : guided::Recipe{seed};
 }
 
 void StrategyScheduler::add(const guided::Recipe& recipe, guided::Feedback feedback, Json report) {
-  if (walks_) all_runs_.recent.push_back({recipe, {feedback.steps}, std::move(report)});
+  if (walks_ || crash_points_)
+    all_runs_.recent.push_back({recipe, {feedback.steps}, std::move(report)});
   if (dense_ && recipe.method != guided::Recipe::Method::walk)
     other_runs_.recent.push_back({recipe, std::move(feedback), Json()});
 }
@@ -90,6 +93,14 @@ std::optional<guided::Recipe> StrategyScheduler::next_walk(std::uint64_t seed) {
   Dice dice(mix_seed(seed, 0x77616C6B));
   if (!chooses_walk(seed, dice)) return std::nullopt;
   return walks_->next(seed, dice);
+}
+
+guided::Recipe StrategyScheduler::next_for_servers(std::uint64_t seed) {
+  while (const auto result = all_runs_.take_due())
+    crash_points_->learn(result->recipe, result->report);
+  const bool takes_turn =
+      ++all_runs_.issued % 2 == 0 || !plan_.strategies.has(guided::Strategy::broad);
+  return (takes_turn ? crash_points_->next(seed) : std::nullopt).value_or(guided::Recipe{seed});
 }
 
 guided::Recipe StrategyScheduler::next_dense_or_broad(std::uint64_t seed) {

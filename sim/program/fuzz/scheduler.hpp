@@ -10,6 +10,7 @@
 #include <optional>
 
 #include "sim/program/fuzz/campaign.hpp"
+#include "sim/program/fuzz/crash_points.hpp"
 #include "sim/search/guided/guide.hpp"
 #include "sim/search/walk/walk_guide.hpp"
 
@@ -20,14 +21,14 @@ class StrategyScheduler {
   explicit StrategyScheduler(const CampaignPlan& plan);
 
   // If false, add() does nothing, and the order of the results does not matter.
-  [[nodiscard]] bool learns() const { return dense_ || walks_; }
+  [[nodiscard]] bool learns() const { return dense_ || walks_ || crash_points_; }
   // Learns from a run of an earlier campaign. REQUIRES: no call of next() yet.
   void resume(Duration pace, guided::Feedback feedback);
   // False while the next recipe depends on a result that is missing.
   [[nodiscard]] bool ready() const;
   // REQUIRES: ready().
   [[nodiscard]] guided::Recipe next(std::uint64_t seed);
-  // Call this once for each recipe, in the order of next(). Only a finished walk has a report.
+  // Call this once for each recipe, in the order of next(). Walks and crash points have reports.
   void add(const guided::Recipe& recipe, guided::Feedback feedback, Json report);
 
  private:
@@ -55,6 +56,7 @@ class StrategyScheduler {
   };
 
   [[nodiscard]] std::optional<guided::Recipe> next_walk(std::uint64_t seed);
+  [[nodiscard]] guided::Recipe next_for_servers(std::uint64_t seed);
   [[nodiscard]] guided::Recipe next_dense_or_broad(std::uint64_t seed);
   [[nodiscard]] bool chooses_walk(std::uint64_t seed, Dice& dice) const;
   [[nodiscard]] bool chooses_broad(std::uint64_t seed, Dice& dice) const;
@@ -62,6 +64,7 @@ class StrategyScheduler {
   const CampaignPlan& plan_;
   std::optional<guided::Guide> dense_;
   std::optional<walk::WalkGuide> walks_;
+  std::optional<CrashPointOrder> crash_points_;
   bool prefers_broad_ = false;
   std::uint64_t walk_percent_ = 0;  // of all steps
   Backlog all_runs_, other_runs_;   // the second one has no walks

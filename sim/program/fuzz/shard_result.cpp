@@ -82,6 +82,7 @@ Json run_campaign_shard(const CampaignPlan& plan) {
              {"seen", result.never_seen.seen()},
              {"warnings", result.warnings},
              {"strategies", result.strategy_runs},
+             {"points_in_recoveries", result.points_in_recoveries},
              {"found", found},
              {"new_runs", new_runs}};
   for (const auto& [key, member] : shard_counts) shard[key] = result.*member;
@@ -114,6 +115,7 @@ void merge_campaign_shard(const Json& shard, const CampaignPlan& plan, const Cam
   total.never_seen.add(shard.at("seen"));
   for (const auto& [name, runs] : shard.at("strategies").items())
     total.strategy_runs[name] += runs.get<std::uint64_t>();
+  total.points_in_recoveries += shard.value("points_in_recoveries", std::uint64_t{0});
   for (const Json& warning : shard.at("warnings")) {
     if (total.warnings.size() < campaign_warnings)
       total.warnings.insert(warning.get<std::string>());

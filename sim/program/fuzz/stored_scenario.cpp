@@ -131,9 +131,16 @@ void require_allowed_faults(const Json& scenario, const FaultModel& model,
 
 // The programs are those of the campaign's file, so that a correction in it takes effect.
 Json with_current_programs(Json scenario, const CampaignPlan& plan, const std::string& file) {
+  const Json stored = scenario.value("config", Json::object());
   for (const char* key : {"config", "servers", "expect"}) {
     scenario.erase(key);
     if (plan.base->contains(key)) scenario[key] = plan.base->at(key);
+  }
+  // The times of the stored faults depend on these keys.
+  for (const char* key : {"times_from", "breaks"}) {
+    if (!runs_programs(scenario)) break;
+    scenario["config"].erase(key);
+    if (stored.contains(key)) scenario["config"][key] = stored[key];
   }
   if (const std::string kind = forbidden_fault(scenario, *plan.base); !kind.empty())
     throw ScenarioError(file, {}, "faults", "fuzz.faults does not allow " + in_quotes(kind));

@@ -7,7 +7,9 @@
 #include <map>
 #include <vector>
 
+#include "sim/program/fuzz/crash_points.hpp"
 #include "sim/program/fuzz/generation.hpp"
+#include "sim/search/fuzz/draw_programs.hpp"
 #include "sim/search/fuzz/uneven_links.hpp"
 #include "sim/search/guided/probes.hpp"
 #include "sim/world/registry.hpp"
@@ -99,6 +101,10 @@ std::string obstacle_to_walks(const CampaignPlan& plan) {
 
 std::string obstacle_to(const CampaignPlan& plan, std::string_view strategy) {
   if (strategy == walk::strategy_name) return obstacle_to_walks(plan);
+  if (strategy == crash_point_strategy) {
+    const auto misfit = plan.misfits.find(crash_point_strategy);
+    return misfit == plan.misfits.end() ? switched_off(plan, strategy) : misfit->second;
+  }
   if (strategy == uneven_links_strategy) return obstacle_to_uneven_links(plan);
   if (strategy == unguided_strategy(plan)) return switched_off(plan, "broad");
   std::string why = obstacle_to_dense_runs(plan);
@@ -109,7 +115,7 @@ std::string obstacle_to(const CampaignPlan& plan, std::string_view strategy) {
 bool has_dense_runs(const CampaignPlan& plan) { return obstacle_to_dense_runs(plan).empty(); }
 
 bool is_guided(const CampaignPlan& plan) {
-  return has_dense_runs(plan) || obstacle_to_walks(plan).empty();
+  return has_dense_runs(plan) || obstacle_to_walks(plan).empty() || plan.crash_points;
 }
 
 guided::Strategies strategies_of(const CampaignPlan& plan) {
@@ -145,6 +151,8 @@ Json strategy_report(const CampaignPlan& plan, const CampaignResult& result) {
                                  walk::strategy_name};
   const auto& attacks = protocol_named(plan.protocol).attacks;
   if (attacks && attacks->timely_links) names.emplace_back(uneven_links_strategy);
+  if (plan.base && runs_programs(*plan.base)) names.emplace_back(crash_point_strategy);
+  if (result.strategy_runs.contains(recovery_strategy)) names.emplace_back(recovery_strategy);
   Json used = Json::object(), skipped = Json::object();
   for (const std::string& name : names) {
     if (result.strategy_runs.contains(name)) {

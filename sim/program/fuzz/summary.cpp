@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "sim/program/fuzz/corpus.hpp"
+#include "sim/program/fuzz/crash_points.hpp"
 #include "sim/program/fuzz/fault_effects.hpp"
 #include "sim/program/fuzz/programs.hpp"
 #include "sim/program/fuzz/strategies.hpp"
@@ -102,6 +103,7 @@ Json CampaignSummary::json() const {
            {"ignored", plan.settings.ignored},
            {"interrupted", result.interrupted}};
   if (const std::string why = why_undecided(plan, result); !why.empty()) out["reason"] = why;
+  if (plan.crash_points) out["crash_points"] = crash_point_coverage(plan, result);
   if (plan.corpus != nullptr) out["corpus"] = plan.corpus->json();
   if (!result.shards.empty()) out["shards"] = result.shards;
   if (!result.incomplete.empty()) out["incomplete"] = result.incomplete;
@@ -112,6 +114,7 @@ Json CampaignSummary::json() const {
 std::string CampaignSummary::text() const {
   std::string out = plan.byzzfuzz ? "" : result.coverage.table() + "\n";  // of timed faults
   out += strategy_text(strategy_report(plan, result));
+  out += crash_point_text(crash_point_coverage(plan, result));
   if (const auto idle = faults_without_effect(plan, result); !idle.empty() && result.findings == 0)
     out += fmt::format("faults without effect: {}\n", fmt::join(idle, ", "));
   for (const auto& [fingerprint, times] : findings.times)

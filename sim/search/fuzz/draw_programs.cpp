@@ -25,7 +25,7 @@ constexpr ProgramFaultKind program_fault_kinds[] = {
     {"pause", 3, false},    {"kill", 2, true},       {"torn", 2, true},
     {"slow_disk", 1, true}, {"clock", 1, false},     {"full_disk", 1, false},
     {"lose", 1, false},     {"delay", 1, false},     {"duplicate", 1, false},
-    {"reorder", 1, false}};
+    {"reorder", 1, false},  {"fail_sync", 2, false}};
 
 // Each restart costs a program's start-up, and a failure with many faults is slow to shrink.
 constexpr std::uint32_t most_program_faults = 8;
@@ -45,31 +45,47 @@ FuzzLimits fuzz_limits_of(const FaultModel& model, const Scenario& scenario) {
 }
 
 struct FaultWindow {
-  Duration from, until, longest;
+  Duration from, until, end_of_round, longest;
 };
 
-FaultWindow fault_window_of(const Scenario& scenario, const FuzzLimits& limits) {
-  const Duration from = limits.from.value_or(scenario.workload.start.since_start());
-  const Duration end = scenario.duration;
+// The start and the end of each round, which are separated by config.breaks.
+std::vector<std::pair<Duration, Duration>> rounds_of(const Json& base, Duration duration) {
+  std::vector<std::pair<Duration, Duration>> rounds{{Duration(), duration}};
+  const Json breaks =
+      runs_programs(base) ? base.value(Json::json_pointer("/config/breaks"), Json()) : Json();
+  for (const Json& one : breaks) {
+    rounds.back().second = parse_duration(one.value("from", "")).value();
+    rounds.emplace_back(parse_duration(one.value("until", "")).value(), duration);
+  }
+  std::erase_if(rounds, [](const auto& round) { return round.first == round.second; });
+  return rounds;
+}
+
+// Each round has the same time without faults at its start.
+FaultWindow fault_window_of(const Scenario& scenario, const FuzzLimits& limits, Duration start,
+                            Duration end) {
+  const Duration from = start + limits.from.value_or(scenario.workload.start.since_start());
   const Duration stop = scenario.workload.stop.value_or(Instant(end.ns())).since_start();
   const Duration until = std::min(limits.until.value_or(stop), end);
   if (until - from < shortest_fault_window) {
+    const bool is_whole_run = end - start == scenario.duration;
     throw ScenarioError(
-        scenario.file, {}, "duration",
+        scenario.file, {}, is_whole_run ? "duration" : "config.breaks",
         fmt::format("the faults of a campaign would have to begin after {} and end before {}; make "
-                    "the run longer, or set fuzz.from and fuzz.until",
-                    to_text(from), to_text(until)));
+                    "{} longer, or set fuzz.from and fuzz.until",
+                    to_text(from), to_text(until), is_whole_run ? "the run" : "that round"));
   }
   const Duration span = until - from;
-  return {from, until, std::min(limits.longest.value_or(span * 2 / 3), span * 7 / 8)};
+  return {from, until, end, std::min(limits.longest.value_or(span * 2 / 3), span * 7 / 8)};
 }
 
 class ProgramFaults {
  public:
-  ProgramFaults(const Scenario& scenario, const FuzzLimits& limits, std::uint64_t seed, Dice& dice)
+  ProgramFaults(const Scenario& scenario, const FuzzLimits& limits, FaultWindow window,
+                std::uint64_t seed, Dice& dice)
       : scenario_(scenario),
         limits_(limits),
-        window_(fault_window_of(scenario, limits)),
+        window_(window),
         dice_(dice),
         long_quarters_(dice.pick({0U, 1U, 2U, 4U})) {
     choose_kinds(seed);
@@ -83,8 +99,8 @@ class ProgramFaults {
     for (std::uint32_t count = 0; count < most_program_faults; ++count) {
       const Kind& kind = *(count == 0 ? kinds_.front() : dice_.pick(kinds_));
       // The end of the run ends every fault, but does not carry out a sequel.
-      const bool may_overrun =
-          window_.until == scenario_.duration && kind.name != "clock" && kind.name != "full_disk";
+      const bool may_overrun = window_.until == window_.end_of_round && kind.name != "clock" &&
+                               kind.name != "full_disk" && kind.name != "fail_sync";
       const Duration left = window_.until - now - (may_overrun ? Duration(0) : wait + margin);
       if (left < span / 20) break;
       const Duration lasts = draw_length(left), slack = left - lasts;
@@ -158,22 +174,29 @@ class ProgramFaults {
   }
 
   // A trigger waits for at most `wait`. Returns the victims as the action must name them.
-  Json draw_time(Json victims, Duration start, Duration wait, bool on_disk, Json& fault) {
-    enum Aim : std::uint8_t { instant, sync, reply };
+  Json draw_time(Json victims, Duration start, Duration wait, const Kind& kind, Json& fault) {
+    enum Aim : std::uint8_t { instant, sync, reply, crash_point };
+    const bool on_disk = kind.hits_several;
+    const bool ends_processes = kind.name == "kill" || kind.name == "crash" || kind.name == "torn";
     const auto aim = static_cast<Aim>(
-        dice_.weighted({on_disk ? 2U : 4U, on_disk ? 2U : 1U, has_clients() ? 2U : 0U}));
+        dice_.weighted({on_disk ? 2U : 4U, on_disk ? 2U : 1U, has_clients() ? 2U : 0U,
+                        ends_processes && runs_programs(*scenario_.format) ? 2U : 0U}));
     if (aim == instant || !runs_programs(*scenario_.format)) {  // only servers have these events
       fault["at"] = to_text(start);
       return victims;
     }
     const bool is_one = victims.is_string() && victims != "all";
     // The node that answers the clients need not be the one that has the write in its hands.
-    const bool own_event = is_one && (aim == sync || dice_.one_in(2));
+    const bool own_event = is_one && (aim != reply || dice_.one_in(2));
     const std::string subject = own_event ? victims.get<std::string>() : "any";
-    fault["when"] = subject + (aim == sync ? " syncs" : " replies");
+    fault["when"] =
+        subject + (aim == sync    ? " syncs"
+                   : aim == reply ? " replies"
+                                  : fmt::format(" reaches crash point {}", dice_.between(1, 6)));
     fault["from"] = to_text(start);
     fault["until"] = to_text(std::min(start + wait, window_.until));
-    if (dice_.one_in(2)) fault["after"] = dice_.span(microseconds(20), milliseconds(5));
+    if (aim != crash_point && dice_.one_in(2))
+      fault["after"] = dice_.span(microseconds(20), milliseconds(5));
     return own_event ? Json("it") : victims;
   }
 
@@ -213,7 +236,7 @@ class ProgramFaults {
     const std::string name(kind.name);
     Json fault = Json::object(), sequel;
     const Json victims = draw_victims(kind.hits_several);
-    const Json who = draw_time(victims, start, wait, kind.hits_several, fault);
+    const Json who = draw_time(victims, start, wait, kind, fault);
     if (name == "partition") {
       draw_cut(who, fault);
     } else if (name == "lose" || name == "delay" || name == "duplicate" || name == "reorder") {
@@ -237,6 +260,9 @@ class ProgramFaults {
     // After a full disk, a correct server may refuse writes until its operator restarts it.
     if (name == "full_disk" && lists(limits_.faults, "kill"))
       sequel = {{"after", to_text(lasts + milliseconds(1))}, {"kill", "it"}, {"for", "10 ms"}};
+    // Only a power failure shows what a failed sync has dropped.
+    if (name == "fail_sync" && lists(limits_.faults, "crash"))
+      sequel = {{"after", to_text(lasts + milliseconds(1))}, {"crash", "it"}, {"for", "10 ms"}};
     faults.push_back(std::move(fault));
     if (!sequel.is_null()) faults.push_back(std::move(sequel));
   }
@@ -287,7 +313,12 @@ Json draw_program_faults(const Json& base, const std::string& file, std::uint64_
     scenario["disk"]["latency"] = latency;
   const FuzzLimits limits =
       fuzz_limits_of(FaultModel(protocol_named(parsed.protocol), base, file), parsed);
-  ProgramFaults(parsed, limits, seed, dice).add_to(scenario["faults"]);
+  const auto rounds = rounds_of(base, parsed.duration);
+  std::uint64_t turn = (seed - 1) * rounds.size();
+  for (const auto& [start, end] : rounds) {
+    const FaultWindow window = fault_window_of(parsed, limits, start, end);
+    ProgramFaults(parsed, limits, window, ++turn, dice).add_to(scenario["faults"]);
+  }
   if (budget == Budget::none && scenario.contains("expect"))
     scenario["expect"].erase("recovers_within");
   return scenario;

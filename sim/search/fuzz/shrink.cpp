@@ -149,8 +149,10 @@ class Shrinker {
   bool run_passes() {
     static constexpr Pass passes[] = {
         {&Shrinker::cut_short, Runs::any},
+        {&Shrinker::apply<last_round_alone>, Runs::slow},
         {&Shrinker::drop_composed_messages, Runs::fast, true},
         {&Shrinker::drop_faults, Runs::any},
+        {&Shrinker::apply<without_breaks>, Runs::slow},
         {&Shrinker::repeat<milder_faults>, Runs::slow},
         {&Shrinker::compress_time, Runs::slow},
         {&Shrinker::cut_short, Runs::slow},

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/check/first_contents.hpp"
+
 namespace lockstep::sim {
 namespace {
 
@@ -51,6 +53,8 @@ Json with_episodes(Json scenario, const Episodes& episodes) {
   return scenario;
 }
 
+const Json::json_pointer breaks_at("/config/breaks");
+
 // Replaces every instant in the scenario.
 Json retimed(Json scenario, const std::function<Duration(Duration)>& moved) {
   const auto move = [&](Json& object) {
@@ -61,6 +65,15 @@ Json retimed(Json scenario, const std::function<Duration(Duration)>& moved) {
   };
   scenario["duration"] = to_text(moved(length_of_run(scenario)));
   for (Json& fault : scenario["faults"]) move(fault.contains("random") ? fault["random"] : fault);
+  if (scenario.contains(breaks_at) && scenario[breaks_at].is_array()) {
+    for (Json& one : scenario[breaks_at]) move(one);
+    std::erase_if(scenario[breaks_at].get_ref<Json::array_t&>(), [&](const Json& one) {
+      return time_under(one, "from") >= time_under(one, "until") ||
+             time_under(one, "from") == Duration() ||
+             time_under(one, "until") >= length_of_run(scenario);
+    });
+    if (scenario[breaks_at].empty()) scenario["config"].erase("breaks");
+  }
   if (!scenario.contains("workload")) return scenario;
   move(scenario["workload"]);
   if (!scenario["workload"].contains("script")) return scenario;
@@ -71,6 +84,10 @@ Json retimed(Json scenario, const std::function<Duration(Duration)>& moved) {
 Json ended_at(Json scenario, Duration end) {
   Episodes episodes = episodes_of(scenario);
   std::erase_if(episodes, [&](const Episode& one) { return one.start >= end; });
+  for (const Json& one : scenario.value(breaks_at, Json::array())) {
+    if (one.is_object() && time_under(one, "from") < end && end <= time_under(one, "until"))
+      return ended_at(scenario, time_under(one, "from"));
+  }
   if (scenario.contains(script_place(scenario))) {
     std::erase_if(scenario[script_place(scenario)].get_ref<Json::array_t&>(),
                   [&](const Json& line) { return time_under(line, "at") >= end; });
@@ -138,6 +155,27 @@ Candidates ended_early(const Json& scenario, const Look& seen) {
   return out;
 }
 
+// The workload of a round is different when the round comes first, so it gets other seeds too.
+Candidates last_round_alone(const Json& scenario) {
+  const Json breaks = scenario.value(breaks_at, Json::array());
+  if (!breaks.is_array() || breaks.empty()) return {};
+  const Duration start = time_under(breaks.back(), "until");
+  Episodes episodes = episodes_of(scenario);
+  std::erase_if(episodes, [&](const Episode& one) { return one.start < start; });
+  Candidates out(4, without_interval(with_episodes(scenario, episodes), Duration(), start));
+  for (std::size_t seed = 1; seed < out.size(); ++seed) out[seed]["seed"] = seed;
+  // The same workload, with the faults of only the last round.
+  out.push_back(with_episodes(scenario, episodes));
+  return out;
+}
+
+Candidates without_breaks(const Json& scenario) {
+  if (!scenario.contains(breaks_at)) return {};
+  Candidates out(1, scenario);
+  out.front()["config"].erase("breaks");
+  return out;
+}
+
 // Most failures need only one fault, which is usually the last one that is left. Dropping a fault
 // changes the timing of all that follows, so that one gets other seeds too.
 Candidates single_episodes(const Json& scenario) {
@@ -157,8 +195,9 @@ Json without_episode(const Json& scenario, std::size_t index) {
 }
 
 Candidates earlier_episode(const Json& scenario, std::size_t index, const Look& seen) {
-  const auto served =
-      std::ranges::find(seen.history, HistoryOperation::Outcome::ok, &HistoryOperation::outcome);
+  const auto served = std::ranges::find_if(seen.history, [](const HistoryOperation& one) {
+    return one.outcome == HistoryOperation::Outcome::ok && !is_first_contents(one);
+  });
   if (served == seen.history.end()) return {};
   const Episodes episodes = episodes_of(scenario);
   Duration from = next_tenth(served->returned.since_start() + tenth);
@@ -231,7 +270,8 @@ Candidates suspect_scripts(const Json& scenario, const Look& seen) {
   const auto as_script = [&](const auto& keeps) {
     std::vector<HistoryOperation> kept;
     for (const HistoryOperation& one : seen.history) {
-      if (one.invoked < end && keeps(one)) kept.push_back(one);  // the final reads are automatic
+      if (one.invoked < end && !is_first_contents(one) && keeps(one))
+        kept.push_back(one);  // the final reads are automatic
     }
     return scripted(scenario, kept).value_or(scenario);
   };

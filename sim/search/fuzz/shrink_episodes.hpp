@@ -15,6 +15,8 @@ namespace lockstep::sim {
 
 // Ends the run after a fault that may have caused the failure, or else after the failure.
 [[nodiscard]] Candidates ended_early(const Json& scenario, const Look& seen);
+[[nodiscard]] Candidates last_round_alone(const Json& scenario);
+[[nodiscard]] Candidates without_breaks(const Json& scenario);
 [[nodiscard]] Candidates single_episodes(const Json& scenario);
 [[nodiscard]] Json without_episode(const Json& scenario, std::size_t index);
 [[nodiscard]] Candidates earlier_episode(const Json& scenario, std::size_t index, const Look& seen);
