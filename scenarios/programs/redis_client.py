@@ -1,8 +1,9 @@
 """A Lockstep client for Redis (docs/reference/program_clients.md). It closes its connections after every error.
 
-Usage: redis_client.py [--sentinel NAME] [--wait REPLICAS]
+Usage: redis_client.py [--sentinel NAME] [--wait REPLICAS] [--set users]
   --sentinel NAME  Each node's port is a Sentinel. Ask it for the primary NAME before each operation.
   --wait REPLICAS  Count a write as acknowledged only when this many replicas have it.
+  --set users      The workload's set is the list of users, which is saved after each change.
 """
 import json
 import socket
@@ -71,7 +72,8 @@ def command_of(op: Fields) -> list[str]:
 
 
 class Client:
-    def __init__(self, primary_name: str | None, replicas: str | None) -> None:
+    def __init__(self, primary_name: str | None, replicas: str | None, has_users: bool) -> None:
+        self.has_users = has_users
         self.primary_name, self.replicas = primary_name, replicas
         self.connections: dict[tuple[str, int], Connection] = {}
         self.deadline = 0.0
@@ -103,6 +105,11 @@ class Client:
         address = self.server_for(op)
         self.connect(address)
         self.may_have_effect = op["op"] != "get"
+        if self.has_users and op["op"] == "get":
+            return {"value": [user for user in self.call(address, "ACL", "USERS") if user != "default"]}
+        if self.has_users:
+            self.call(address, "ACL", "SETUSER", op["value"])
+            return {"value": self.call(address, "ACL", "SAVE")}
         try:
             reply = self.call(address, *command_of(op))
         except RedisError as error:
@@ -123,9 +130,9 @@ class Client:
 
 def main() -> None:
     options = dict(zip(sys.argv[1::2], sys.argv[2::2]))
-    if len(sys.argv) % 2 == 0 or options.keys() - {"--sentinel", "--wait"}:
-        sys.exit("usage: redis_client.py [--sentinel NAME] [--wait REPLICAS]")
-    client = Client(options.get("--sentinel"), options.get("--wait"))
+    if len(sys.argv) % 2 == 0 or options.keys() - {"--sentinel", "--wait", "--set"}:
+        sys.exit("usage: redis_client.py [--sentinel NAME] [--wait REPLICAS] [--set users]")
+    client = Client(options.get("--sentinel"), options.get("--wait"), options.get("--set") == "users")
     for line in sys.stdin:
         op = json.loads(line)
         sys.stdout.write(json.dumps({"id": op["id"], **client.perform(op)}) + "\n")
