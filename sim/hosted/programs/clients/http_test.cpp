@@ -52,14 +52,14 @@ TEST_CASE("http client: slices select what RFC 9535 says, and other selectors ar
                                           {"$.a[-2:]", "[5,6]"},
                                           {"$.a[-99:1]", "[0]"},
                                           {"$.a[9:]", "[]"},
-                                          {"$.a[::0]", "[]"},
                                           {"$.a[-1]", "6"},
                                           {"$.b[1:].v", "[2]"},
                                           {"$.b[*].v", "[1,2]"}}) {
     CAPTURE(path);
     CHECK(JsonPath::parse(path).value().find_in(json).value().dump() == expected);
   }
-  for (const char* path : {"$.a[?@>1]", "$.a[0,1]", "$.a[1:2:3:4]", "$.a[1:x]", "$.a[1"})
+  for (const char* path :
+       {"$.a[?@>1]", "$.a[0,1]", "$.a[1:2:3:4]", "$.a[1:x]", "$.a[::0]", "$.a[1"})
     CHECK_FALSE(JsonPath::parse(path).has_value());
 }
 
