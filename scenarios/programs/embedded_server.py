@@ -32,7 +32,7 @@ class LevelDb:
     """Syncs only the last of several writes, as LevelDB's manual suggests for bulk updates."""
 
     def __init__(self) -> None:
-        import plyvel  # type: ignore[import]
+        import plyvel
         self.db = plyvel.DB("store", create_if_missing=True, write_buffer_size=64 << 10)
 
     def get(self, key: bytes) -> bytes | None:
@@ -66,4 +66,7 @@ def serve(store: Store) -> None:
 
 
 if __name__ == "__main__":
-    serve(Sqlite() if sys.argv[1] == "sqlite" else LevelDb())
+    if sys.argv[1] == "sqlite":
+        serve(Sqlite())
+    else:
+        serve(LevelDb())

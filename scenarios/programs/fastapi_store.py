@@ -2,8 +2,8 @@
 
 import sqlite3
 
-from fastapi import FastAPI, HTTPException  # type: ignore[import]
-from fastapi.responses import PlainTextResponse  # type: ignore[import]
+from fastapi import FastAPI, HTTPException
+from fastapi.responses import PlainTextResponse
 
 database = sqlite3.connect("store.db", isolation_level=None, check_same_thread=False)
 database.execute("PRAGMA journal_mode = WAL")
