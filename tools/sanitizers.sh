@@ -20,7 +20,7 @@ source "$root/tools/setup.sh"
 readonly frames=${LOCKSTEP_FUZZ_FRAMES:-1000000}
 readonly texts=${LOCKSTEP_FUZZ_TEXTS:-20000}
 readonly from_outside='ctl|node|node[.](addresses|abuse|limits|http|groups|journal|leases|leases.sharded|watches|watches.sharded|backup|reshape|downloads|health|messages|slow_link)|agenda[.](api|caldav|failover|occurrences)'
-readonly hosted='explore|author[.]signatures|serve[.]http|serve[.]python|programs[.](run|clients|disk|network|kernel|machine)'
+readonly hosted='explore|author[.]signatures|serve[.]http|serve[.]python|programs[.](run|clients|disk|network|kernel|machine|durability|start_up|projects)'
 readonly simulated='campaigns|setups|verdicts|explore[.]cycles|programs[.]released|released[.]commands|fuzz[.](programs|damaged_values)|maelstrom[.]supervisor|python[.](consistency|guided|limits|service|shared_state)'
 readonly fuzzed='net_http|net_transport'
 readonly alone='core[.].*|sim|net_driver|net_journal|net_storage|node_.*|processes'
