@@ -133,13 +133,14 @@ def check_print(checks, scratch, program):
     checks.that(not any(a.overlaps(b) for a, b in itertools.combinations(boxes, 2)), "nothing overlaps", boxes)
     checks.that(all(made.bbox.contains(*corner) for box in boxes for corner in box.corners()), "all is inside")
     checks.equal("".join(text.get_text() for text in made.texts), "", "neither title nor caption")
-    of_spec(scratch, {"title": "5 % & more"}, sweep(scratch / "a"))
+    of_spec(scratch, {"title": "5 % & more", "note": "as_is"}, sweep(scratch / "a"))
     words = [scratch / "spec.json", f"mine={scratch / 'a'}", "--format", "svg", "--out", scratch,
              "--where", "nodes=5", "--size", "page", "--no-caption"]
     answer = call(*words)
     checks.that("pooled over config.election_timeout" in answer.err, "what is pooled is said all the same", answer)
     tex = (scratch / "spec.tex").read_text()
-    checks.that(all(part in tex for part in ("{figure*}", r"{5 \% \& more. 18 runs", r"election\_time")), "LaTeX", tex)
+    checks.that(all(part in tex for part in ("{figure*}", r"{5 \% \& more. 18 runs", "Pooled over election timeout (",
+                                             "Only runs where nodes is 5", r"as\_is")), "LaTeX", tex)
     checks.equal(shlex.split((scratch / "spec.cmd").read_text())[2:], list(map(str, words)), "the command")
 
 

@@ -7,7 +7,7 @@ from typing import Any, Iterator
 
 import matplotlib.style
 
-from . import kinds, output, style
+from . import fonts, kinds, output, style
 from ..errors import UserError
 from .plot import chosen
 from .results import Result
@@ -42,6 +42,6 @@ class Drawing:
 
 def svg_of(figure: Any) -> str:
     text = io.StringIO()
-    with own_style():
+    with own_style(), fonts.quiet():
         figure.savefig(text, format="svg", metadata={"Date": None})
     return text.getvalue()

@@ -42,7 +42,7 @@ def of(table: tables.Table, x: Quantity, as_names: bool = False) -> Places:
     column = table.frame[x.column]
     if x.is_yes_or_no() or pd.api.types.is_numeric_dtype(column) and not (x.names or as_names):
         ticks = ["false", "true"] if pd.api.types.is_bool_dtype(column) else []
-        return Places(tables.numbers(table, x), labels.complete(table, x), ticks=ticks)
+        return Places(tables.numbers(table, x), labels.complete(table, x, as_names=bool(ticks)), ticks=ticks)
     texts = tables.texts(column)
     values = [text for text in texts.unique() if text]
     words = [text for text in values if units.number(text, table.decimal_comma) is None]
@@ -58,7 +58,7 @@ def of(table: tables.Table, x: Quantity, as_names: bool = False) -> Places:
     names = list(dict.fromkeys(x.names.get(text, text) for text in values))
     # The unit is said once, in the label, which leaves room for the numbers.
     unit = unit_of(values) if ordered and not x.names else ""
-    ticks = ["–".join(f"{end:g}" for end in dict.fromkeys(ends[name])) if unit else labels.of_value(name, x.names)
-             for name in names]
+    ticks = ["–".join(f"{end:g}" for end in dict.fromkeys(ends[name])) if unit else
+             labels.of_value(name, x.names, x.column) for name in names]
     at = texts.map({text: names.index(x.names.get(text, text)) for text in values}).to_numpy(dtype=float)
-    return Places(at, labels.complete(table, x, unit), names, ticks, ordered)
+    return Places(at, labels.complete(table, x, unit, as_names=True), names, ticks, ordered)

@@ -34,6 +34,7 @@ class Quantity:
     broke: tuple[str, ...] | None = None  # 1 where a run broke one of these rules; (): any
     names: dict[str, str] = dataclasses.field(default_factory=dict)  # of the places along x
     formula: Formula | None = None  # of other columns; `column` is then its text
+    bounds: tuple[float, float] | None = None  # of a share, as it is drawn; labels.complete() finds them
 
     def inputs(self) -> list[str]:
         return self.formula.names if self.formula else [self.column]
@@ -279,7 +280,8 @@ def curves(reader):
         inner = reader.below(f"curves[{i}]", {"formula": item} if isinstance(item, str) else item)
         own = formula(inner)
         form = own.text if own else inner.text("form", required=True)
-        known = (own, own.text.replace("*", "·").replace("··", "^")) if own else closed_forms.curve(form)
+        known = (own, units.of_identifier(form).replace("*", "·").replace("··", "^")) if own else \
+            closed_forms.curve(form)
         if known is None:
             inner.fail("form", f"no closed form is called '{form}'; one of "
                        f"{', '.join(closed_forms.CURVES)}, split_vote NODES AVAILABLE; or give a \"formula\"")

@@ -2,6 +2,7 @@
 people with any colour vision tell apart (Okabe and Ito, 2008; viridis for heat maps)."""
 
 import itertools
+from typing import Sequence
 
 import matplotlib
 
@@ -12,11 +13,12 @@ COLOURS = ("#0072B2", "#D55E00", "#009E73", "#CC79A7", "#E69F00", "#56B4E9", "#0
 DASHES = ("-", (0, (5, 1.5)), (0, (1.5, 1.2)), (0, (6, 1.5, 1.5, 1.5)))
 MARKERS = ("o", "s", "^", "D", "v", "P", "X", "*")
 HEAT = "viridis"
+FONT = "DejaVu Sans"
 
 
-def use():
+def use(families: Sequence[str] = (FONT,)) -> None:
     matplotlib.rcParams.update({
-        "font.family": "DejaVu Sans", "font.size": 8, "axes.titlesize": 9, "legend.fontsize": 7,
+        "font.family": list(families), "font.size": 8, "axes.titlesize": 9, "legend.fontsize": 7,
         "axes.labelsize": 8, "xtick.labelsize": 7, "ytick.labelsize": 7,
         "text.color": INK, "axes.labelcolor": INK, "axes.edgecolor": QUIET,
         "xtick.color": QUIET, "ytick.color": QUIET, "xtick.labelcolor": INK, "ytick.labelcolor": INK,

@@ -85,13 +85,18 @@ def varies_within(frame: pd.DataFrame, axis: str, apart: list[str]) -> bool:
     return len(frame.drop_duplicates([*apart, axis])) > (len(frame.drop_duplicates(apart)) if apart else 1)
 
 
-def pooled(table: Table, apart: list[str]) -> list[str]:
+def pooled_values(table: Table, apart: list[str]) -> dict[str, list[str]]:
     """The axes whose values are thrown together where rows are told apart by these columns alone."""
     apart = [*apart, ORIGIN] if ORIGIN in table.frame else apart
     points = table.frame.drop_duplicates([*apart, *table.axes])
+    return {axis: [text for text in texts(points[axis]).unique() if text]
+            for axis in table.axes if varies_within(points, axis, apart)}
+
+
+def pooled(table: Table, apart: list[str]) -> list[str]:
+    """The pooled axes and their values as --where takes them."""
     found = []
-    for axis in (axis for axis in table.axes if varies_within(points, axis, apart)):
-        values = [text for text in texts(points[axis]).unique() if text]
+    for axis, values in pooled_values(table, apart).items():
         listed = ", ".join(values)
         found.append(f"{axis} ({listed if len(listed) <= 40 else f'{len(values)} values'})")
     return found

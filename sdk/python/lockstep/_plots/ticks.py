@@ -6,7 +6,7 @@ import numpy as np
 from matplotlib import ticker
 from matplotlib.axes import Axes
 
-from . import tables
+from . import style, tables
 from .intervals import Numbers
 
 BARS = "_error bars"  # the label of such a line, which no legend shows
@@ -63,8 +63,12 @@ def cover(axes: Axes, which: str, start: float | None = None, end: float | None 
 
 
 def mark_unbounded(axes: Axes) -> None:
-    """A logarithmic axis cannot show that an interval reaches 0, so such a bar ends in an arrowhead."""
-    for line in [line for line in axes.lines if line.get_label() == BARS]:
+    """A logarithmic axis cannot show that an interval reaches 0, so such a bar ends in an arrowhead.
+
+    A point at 0 gets an arrowhead too, or it would vanish if it has no bar.
+    """
+    for line in [line for line in axes.lines if line.get_label() == BARS or line.get_marker() in style.MARKERS and
+                 line.get_transform() is axes.transData]:
         at = np.asarray(line.get_xdata(), dtype=float)[np.asarray(line.get_ydata(), dtype=float) <= 0]
         axes.plot(at, np.full(len(at), 0.015), "v", color=line.get_color(), markersize=3.5, scalex=False,
                   transform=axes.get_xaxis_transform())

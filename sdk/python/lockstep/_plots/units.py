@@ -30,6 +30,16 @@ def of_column(name):
     return of_identifier(label if unit else re.sub(r"\.(?=\D)", " ", label)), unit
 
 
+def in_words(label: str) -> str:
+    """Also without the indices and dots of a key."""
+    label = re.sub(r"([^\W\d]\w*?)s?\[(\d+)\]", lambda item: f"{ordinal(int(item[2]) + 1)} {item[1]}", label)
+    return re.sub(r"\bp99(9+)\b", r"p99.\1", re.sub(r"\.(?=\D)", " ", label))
+
+
+def ordinal(place: int) -> str:
+    return f"{place}{'th' if 10 < place % 100 < 14 else {1: 'st', 2: 'nd', 3: 'rd'}.get(place % 10, 'th')}"
+
+
 def number(text, decimal_comma=False):
     """A number, a duration in ms, a ratio or a rate; NaN where the text says that there is none, None where it is
     something else. sim/base/stats/quantity.cpp reads the same."""

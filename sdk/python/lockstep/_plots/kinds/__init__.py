@@ -16,6 +16,7 @@ class Drawn:
     caption: str
     extra: dict = dataclasses.field(default_factory=dict)
     pooled: list[str] = dataclasses.field(default_factory=list)  # axes of the sweep that it does not show
+    selection: str = ""  # the end of the caption, which names the filter and the pooled axes
 
 
 def module(kind):

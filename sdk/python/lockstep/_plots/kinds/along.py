@@ -7,7 +7,7 @@ import pandas as pd
 from matplotlib import ticker
 from matplotlib.axes import Axes
 
-from .. import labels, places, tables
+from .. import labels, places, shares, tables
 from ...errors import BadSpec
 from ..spec import Spec
 from . import Drawn, common
@@ -28,9 +28,9 @@ def points(spec: Spec, table: tables.Table, columns: list[str],
         for place, here in table.by_run(values)[own].groupby(x.at[own]):
             rows.append([panel, series, x.names[int(place)] if x.names else place, len(here), *measure(here)])
             at.append(place)
-    return common.drawn(spec, table, pd.DataFrame(rows, columns=["panel", "series", "x", "n", *columns]),
-                        int(usable.sum()), {"x": x, "at": pd.Series(at),
-                                            "value": labels.complete(table, spec["value"])})
+    value = labels.complete(table, spec["value"])
+    whole = shares.clipped(pd.DataFrame(rows, columns=["panel", "series", "x", "n", *columns]), value, "low", "high")
+    return common.drawn(spec, table, whole, int(usable.sum()), {"x": x, "at": pd.Series(at), "value": value})
 
 
 def aside(drawn: Drawn, series: str) -> float:
@@ -59,4 +59,5 @@ def name_axes(axes: Axes, drawn: Drawn) -> None:
         axes.xaxis.set_minor_locator(ticker.NullLocator())
         margin = (at[-1] / at[0]) ** 0.05
         axes.set_xlim(at[0] / margin, at[-1] * margin)
+        shares.confine(axes, "x", x.quantity)
     common.axis(axes, "y", drawn.extra["value"])

@@ -4,7 +4,7 @@ import numpy as np
 import pandas as pd
 from matplotlib.axes import Axes
 
-from .. import labels, statistics, style
+from .. import labels, shares, statistics, style
 from ...errors import BadSpec
 from ..spec import Spec
 from . import Drawn, common
@@ -17,11 +17,13 @@ SLICES = 60
 def data(spec, sources):
     table = common.load(spec, sources)
     values = common.values_of(spec, table)
+    value = labels.complete(table, spec["value"])
     rows, shapes = [], {}
     for panel, shown, mask in common.parts(spec, table, ~np.isnan(values)):
         own = values[mask]
         if spec["style"] == "violin":
-            shapes[len(rows)] = shape(own)
+            at, wide = shape(own)
+            shapes[len(rows)] = at.clip(*value.bounds) if value.bounds else at, wide
         rows.append([panel, shown, len(own), own.mean(), *statistics.quantiles(own, AT),
                      *common.interval(table, spec["value"], table.by_run(values)[mask], "mean")])
     whole = pd.DataFrame(rows, columns=["panel", "box", "n", "mean", *QUANTILES, "low", "high"])
@@ -30,8 +32,8 @@ def data(spec, sources):
             raise BadSpec(f"{spec.file}: published.{name}: no box has this name; "
                           f"there are {', '.join(whole['box'])}")
     whiskers = "Violin: 1 to 99 %; box: quartiles" if shapes else "Box: quartiles; whiskers: 5 to 95 %"
-    drawn = common.drawn(spec, table, whole, whole["n"].sum(),
-                         {"shapes": shapes, "value": labels.complete(table, spec["value"])})
+    drawn = common.drawn(spec, table, shares.clipped(whole, value, "low", "high"), whole["n"].sum(),
+                         {"shapes": shapes, "value": value})
     bars = common.said_of_intervals(whole["low"]) if spec["bars"] == "interval" else ""
     drawn.caption += f". {whiskers}; dot: mean{bars}"
     return drawn
@@ -52,8 +54,8 @@ def draw(figure, spec, drawn):
     for axes, boxes in common.panels(figure, spec, drawn):
         draw_boxes(axes, spec, drawn, boxes, names)
     for axes in figure.axes:
-        common.name_places(axes, [labels.of_value(name, spec["by"].names) for name in names])
-        axes.set_xlabel(spec["by"].label or labels.of_column(spec["by"].column))
+        common.name_places(axes, [labels.in_series(name, spec["by"]) for name in names])
+        axes.set_xlabel(spec["by"].label or labels.of_series(spec["by"]))
         common.axis(axes, "y", drawn.extra["value"])
     common.legend(figure)
 

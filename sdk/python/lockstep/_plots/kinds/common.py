@@ -8,8 +8,9 @@ import pandas as pd
 from matplotlib.axes import Axes
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
+from matplotlib.font_manager import FontProperties
 
-from .. import intervals, labels, results, samples, statistics, style, tables, ticks
+from .. import captions, fitting, intervals, labels, results, samples, shares, statistics, style, tables, ticks
 from ...errors import BadSpec, NoInput
 from ..intervals import Numbers
 from ..spec import Quantity, Series, Spec
@@ -18,6 +19,7 @@ from . import Drawn
 MOST_PANELS = 12
 MOST_IN_LEGEND = 32  # so many look different
 MARGIN = 8  # points left free beside a legend
+LONGEST_NAME = 2.8  # inches: what a column leaves beside the line of a legend
 UNHIDE = "\u200b"  # matplotlib leaves a label out of the legend if it begins with an underscore
 
 
@@ -49,7 +51,7 @@ def load(spec, sources):
 def combined(table: tables.Table, columns: Sequence[str]) -> "pd.Series[str]":
     """The values of several columns as one name, such as "raft, nodes 5"."""
     first, *others = (tables.texts(table.frame[column]).str.replace(
-        r"^(?=[\d.]+$)", lambda _, column=column: labels.unescaped(labels.of_column(column)) + " ", regex=True)
+        r"^(?=[\d.]+$)", lambda _, column=column: labels.in_series_names(column) + " ", regex=True)
         for column in columns)
     return first.str.cat(others, sep=", ") if others else first
 
@@ -114,18 +116,19 @@ def drawn(spec: Spec, table: tables.Table, rows: pd.DataFrame, count: int, extra
         if series and count < len(table.frame):
             names = map(series.name, tables.texts(table.frame[series.column]).unique())
             if absent := sorted(set(names) - set(shown)):
-                caption += f"; nothing to draw of {series.column} {', '.join(absent)}"
+                words = ", ".join(labels.in_series(name, series) for name in absent)
+                caption += labels.unescaped(f"; nothing to draw of {labels.of_series(series)} {words}")
     return Drawn(rows if spec["panels"] else rows.drop(columns="panel"), caption, extra,
-                 tables.pooled(table, spec.axes()))
+                 tables.pooled(table, spec.axes()), captions.of_selection(spec, table))
 
 
 def mean_interval(table: tables.Table, value: Quantity, values: Numbers) -> tuple[float, float]:
     if value.is_yes_or_no():
         return intervals.of_share(values.mean(), len(values))
     ends = intervals.of_mean(values)
-    # No bar goes where no run can.
-    if most := {"share": 1, "duration": np.inf, "instant": np.inf}.get(labels.kind_of(table, value.column)):
-        return tuple(np.clip(ends, *sorted((end - value.subtract) / value.divide for end in (0, most))))
+    # No bar goes where no run can. The callers clip a share with shares.clipped(), whatever its statistic is.
+    if labels.kind_of(table, value.column) in ("duration", "instant"):
+        return tuple(np.clip(ends, *sorted((end - value.subtract) / value.divide for end in (0, np.inf))))
     return ends
 
 
@@ -177,8 +180,7 @@ def panels(figure: Figure, spec: Spec, drawn: Drawn) -> list[tuple[Axes, pd.Data
     for place, (name, rows) in enumerate(drawn.table.groupby("panel", sort=False), 1):
         first = found[0][0] if found else None
         axes = figure.add_subplot(*grid, place, sharex=first, sharey=first)
-        axes.set_title(labels.wrapped(f"{title}{': ' if title else ''}{labels.of_value(name, spec['panels'].names)}",
-                                      30 if grid[1] == 3 else 46), fontsize=8)
+        axes.set_title(f"{title}{': ' if title else ''}{labels.in_series(name, spec['panels'])}", fontsize=8)
         found.append((axes, rows))
     return found
 
@@ -187,7 +189,7 @@ def title_of(series: Series | None) -> str:
     """What its values are values of; names that somebody gave speak for themselves."""
     if series is None or series.label is None and (series.names or series.column in (tables.SWEEP, "point")):
         return ""
-    return ", ".join(map(labels.of_column, series.inputs())) if series.label is None else series.label
+    return labels.of_series(series) if series.label is None else series.label
 
 
 def name_places(axes: Axes, names: Sequence[str]) -> None:
@@ -204,22 +206,25 @@ def axis(axes, which, quantity):
     if quantity.log:
         getattr(axes, f"set_{which}scale")("log")
     ticks.cover(axes, which, quantity.low, quantity.high)
+    shares.confine(axes, which, quantity)
 
 
 def legend_name(name: str, series: Series | None = None) -> str:
     """The label of a line or an area that is named after a value of the data."""
-    return UNHIDE * name.startswith("_") + labels.of_value(name, series.names if series else None)
+    return UNHIDE * name.startswith("_") + labels.in_series(name, series)
 
 
 def legend(figure, series=None, handles=None):
     """Above the axes, where it hides nothing: in one line, or in as many as it needs. output.figure() makes room."""
     handles = handles or [handle for axes in figure.axes for handle in axes.get_legend_handles_labels()[0]]
-    named = {labels.wrapped(handle.get_label(), 52): handle for handle in handles}
+    font = FontProperties(size=7)
+    named = {fitting.wrapped(handle.get_label(), font, LONGEST_NAME): handle for handle in handles}
     title, names = title_of(series), list(named)[:MOST_IN_LEGEND]
     if len(named) > len(names):
         title += f" (the first {len(names)} of {len(named)})"
     renderer = FigureCanvasAgg(figure).get_renderer()
     room = figure.bbox.width - MARGIN * figure.dpi / 72
+    title = fitting.wrapped(title, font, room / figure.dpi)
     for columns in sorted({-(-len(names) // lines) for lines in range(1, len(names) + 1)}, reverse=True):
         made = figure.legend([named[name] for name in names], names, ncols=columns, loc="upper center",
                              title=title or None, title_fontsize=7, borderaxespad=0, borderpad=0.2, labelspacing=0.3,

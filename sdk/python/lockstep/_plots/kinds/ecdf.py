@@ -3,7 +3,7 @@
 import numpy as np
 import pandas as pd
 
-from .. import intervals, labels, statistics
+from .. import intervals, labels, shares, statistics
 from ...errors import BadSpec
 from ..spec import Quantity
 from . import common
@@ -29,8 +29,8 @@ def data(spec, sources):
             raise BadSpec(f"{spec.file}: published.{name}: no series has this name; "
                           f"there are {', '.join(known)}")
     drawn = common.drawn(spec, table, whole, int(usable.sum()), {"value": labels.complete(table, spec["value"])})
-    drawn.extra["share"] = Quantity("share", label=f"share of {table.rows_are} above", log=True, high=1.2) \
-        if spec["tail"] else Quantity("share", label=f"share of {table.rows_are}", low=0, high=1.02)
+    drawn.extra["share"] = Quantity("share", label=f"share of {table.rows_are}{' above' * spec['tail']}",
+                                    log=spec["tail"], low=None if spec["tail"] else 0, high=1, bounds=shares.SHARE)
     drawn.extra["shaded"] = spec["bars"] == "interval" and not table.is_sampled() and not spec["tail"]
     if drawn.extra["shaded"]:
         drawn.caption += ". Shaded: 95 % interval of each share"

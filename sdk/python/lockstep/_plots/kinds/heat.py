@@ -3,7 +3,7 @@
 import numpy as np
 import pandas as pd
 
-from .. import labels, matrices, statistics, style, tables, ticks
+from .. import captions, labels, matrices, statistics, style, tables, ticks
 from ...errors import BadSpec
 from . import Drawn, common
 
@@ -35,10 +35,14 @@ def data(spec, sources):
     frame = pd.DataFrame({"row": rows, "column": columns, "value": values})[usable]
     for key, own in frame.groupby(["row", "column"], sort=False):
         found[key] = float(statistics.named(spec["statistic"])(own["value"].to_numpy()))
-    return drawn(list(dict.fromkeys(rows)), list(dict.fromkeys(columns)), found,
+    value = labels.complete(table, spec["value"]) if spec["value"] else None
+    made = drawn(list(dict.fromkeys(rows)), list(dict.fromkeys(columns)), found,
                  f"{tables.caption(table, int(usable.sum()))}. Cells: {spec['statistic']}; blank: none",
-                 labels.complete(table, spec["value"]).axis_label() if spec["value"] else "rows",
-                 tables.pooled(table, spec.axes()))
+                 value.axis_label() if value else "rows", tables.pooled(table, spec.axes()))
+    made.selection = captions.of_selection(spec, table)
+    if value and spec["statistic"] not in ("sum", "count"):
+        made.extra["bounds"] = value.bounds
+    return made
 
 
 def drawn(rows, columns, found, caption, label, pooled=()):
@@ -60,13 +64,16 @@ def draw(figure, spec, drawn):
     axes = figure.subplots()
     rows, columns = (list(dict.fromkeys(drawn.table[key])) for key in ("row", "column"))
     cells = drawn.table["value"].to_numpy().reshape(len(rows), len(columns))
-    positive = spec["log"] and np.nanmin(cells) > 0
-    image = axes.imshow(cells, cmap=style.HEAT, norm="log" if positive else "linear", aspect="auto")
+    # Around a single value, matplotlib invents a range of colours that may leave the bounds of a share.
+    least, most = drawn.extra.get("bounds") if drawn.extra.get("bounds") and \
+        np.isclose(np.nanmin(cells), np.nanmax(cells), rtol=1e-12, atol=0) else (None, None)
+    positive = spec["log"] and np.nanmin(cells) > 0 and least is None
+    image = axes.imshow(cells, cmap=style.HEAT, norm="log" if positive else "linear", aspect="auto", vmin=least,
+                        vmax=most)
     short_names = max(map(len, columns)) * len(columns) <= 28
     slant = {} if short_names else {"rotation": 40, "ha": "right", "rotation_mode": "anchor"}
-    across, down = (spec[key].names if spec[key] else None for key in ("columns", "rows"))
-    axes.set_xticks(range(len(columns)), [labels.of_value(name, across) for name in columns], **slant)
-    axes.set_yticks(range(len(rows)), [labels.of_value(name, down) for name in rows])
+    axes.set_xticks(range(len(columns)), [labels.in_series(name, spec["columns"]) for name in columns], **slant)
+    axes.set_yticks(range(len(rows)), [labels.in_series(name, spec["rows"]) for name in rows])
     axes.grid(False)
     axes.tick_params(length=0)
     for side in axes.spines.values():
@@ -84,5 +91,5 @@ def draw(figure, spec, drawn):
     bar.set_label(drawn.extra["label"])
     bar.outline.set_visible(False)
     if spec["rows"] is not None:
-        axes.set_ylabel(spec["rows"].label or labels.of_column(spec["rows"].column))
-        axes.set_xlabel(spec["columns"].label or labels.of_column(spec["columns"].column))
+        axes.set_ylabel(spec["rows"].label or labels.of_series(spec["rows"]))
+        axes.set_xlabel(spec["columns"].label or labels.of_series(spec["columns"]))

@@ -7,7 +7,7 @@ import pandas as pd
 from matplotlib import ticker
 from matplotlib.figure import Figure
 
-from .. import labels
+from .. import labels, shares
 from ..results import Place
 from ..spec import Quantity, Spec
 from . import Drawn, common
@@ -21,15 +21,19 @@ def data(spec: Spec, sources: Sequence[Place]) -> Drawn:
     usable = ~np.isnan(values)
     low, high = values[usable].min(), values[usable].max()
     whole = bool((values[usable] % 1 == 0).all()) and high - low < MOST_WHOLE_BINS
-    edges = np.arange(low - 0.5, high + 1) if whole else \
+    value = labels.complete(table, spec["value"])
+    # A bin that is centred on 0, on 1 or on a single value would reach beyond the bounds of a share.
+    bounds = value.bounds if whole or low == high else None
+    whole = whole and not bounds
+    edges = np.linspace(*bounds, BINS + 1) if bounds else np.arange(low - 0.5, high + 1) if whole else \
         np.geomspace(low, high, BINS + 1) if spec["value"].log and 0 < low < high else \
         np.histogram_bin_edges(values[usable], BINS)
     rows = [pd.DataFrame({"panel": panel, "series": series, "from": edges[:-1], "to": edges[1:],
                           "share": np.histogram(values[own], edges)[0] / own.sum(), "n": own.sum()})
             for panel, series, own in common.parts(spec, table, usable)]
     return common.drawn(spec, table, pd.concat(rows, ignore_index=True), int(usable.sum()), {
-        "value": labels.complete(table, spec["value"]), "edges": edges, "whole": whole,
-        "share": Quantity("share", label=f"share of {table.rows_are}", low=0)})
+        "value": value, "edges": edges, "whole": whole,
+        "share": Quantity("share", label=f"share of {table.rows_are}", low=0, bounds=shares.SHARE)})
 
 
 def draw(figure: Figure, spec: Spec, drawn: Drawn) -> None:

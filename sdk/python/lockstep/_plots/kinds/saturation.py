@@ -8,7 +8,7 @@ import pandas as pd
 from matplotlib import ticker
 from matplotlib.figure import Figure
 
-from .. import intervals, labels, results, rules, tables
+from .. import intervals, labels, results, rules, shares, tables
 from ...errors import BadSpec
 from ..._internal.installation import COMMAND
 from ..spec import Quantity, Spec
@@ -53,11 +53,13 @@ def data(spec: Spec, sources: Sequence[results.Place]) -> Drawn:
             rows.append([panel, series, level, len(speeds), speeds.mean(), *np.maximum(intervals.of_mean(speeds), 0),
                          waits.mean() if len(waits) else math.nan,
                          *common.mean_interval(table, spec["value"], waits)])
-    drawn = common.drawn(spec, table, pd.DataFrame(rows, columns=COLUMNS), int((usable & ~np.isnan(latency)).sum()),
-                         {key: labels.complete(table, spec[key]) for key in ("throughput", "value")})
+    shown = {key: labels.complete(table, spec[key]) for key in ("throughput", "value")}
+    whole = shares.clipped(pd.DataFrame(rows, columns=COLUMNS), shown["value"], "low", "high")
+    whole = shares.clipped(whole, shown["throughput"], "throughput_low", "throughput_high")
+    drawn = common.drawn(spec, table, whole, int((usable & ~np.isnan(latency)).sum()), shown)
     if broke and (expected := int(rules.broken(table.frame["broke"], (), files[0].path).sum())):
         drawn.caption += f"; {expected} runs violated an invariant, which their scenario allows"
-    drawn.caption += (f". Points: mean for each value of {spec['load'].column}"
+    drawn.caption += (f". Points: mean for each value of {labels.unescaped(labels.with_unit(spec['load'].column))}"
                       f"{common.said_of_intervals(drawn.table['low'])}")
     return drawn
 
