@@ -12,7 +12,7 @@ namespace lockstep::sim {
 
 inline constexpr std::uint64_t default_trace_steps = 100'000;
 
-// The steps that led to the first violation; empty without one.
+// The steps that led to the first violation, and the state that it left; empty without one.
 [[nodiscard]] std::string causal_chain(const Scenario& scenario, const Recording& recording,
                                        const Outcome& outcome);
 

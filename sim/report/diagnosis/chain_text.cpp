@@ -19,11 +19,6 @@ namespace {
 constexpr std::size_t most_crashes = 3;
 constexpr std::size_t message_width = 160;
 
-std::string fitted(std::string_view original, std::size_t width) {
-  const std::string whole = text::one_line(with_short_request_ids(original));
-  return whole.size() <= width ? whole : std::string(text::beginning_of(whole, width - 1)) + "…";
-}
-
 std::string chain_line(char mark, const std::string& number, Instant at, NodeId node,
                        std::string_view what) {
   return fmt::format("  {} {:>6} {:>8.3f} s  {} {}\n", mark, number, at.since_start().seconds(),

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <system_error>
 
+#include "core/text/one_line.hpp"
 #include "sim/check/operation_label.hpp"
 
 namespace lockstep::sim::diagnosis {
@@ -129,6 +130,11 @@ std::string with_short_request_ids(std::string_view text) {
     text.remove_prefix(part.size());
   }
   return result;
+}
+
+std::string fitted(std::string_view original, std::size_t width) {
+  const std::string whole = text::one_line(with_short_request_ids(original));
+  return whole.size() <= width ? whole : std::string(text::beginning_of(whole, width - 1)) + "…";
 }
 
 std::optional<std::string> with_operation_number(std::string_view text, bool at_client) {

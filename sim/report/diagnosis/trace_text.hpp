@@ -2,6 +2,7 @@
 // Views refer to the arguments. sim/report/js/55_state.js splits states in the same way.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -35,6 +36,9 @@ struct FieldChange {
 
 // Writes the 20-digit IDs of a scenario's own requests as r1, r2 and so on.
 [[nodiscard]] std::string with_short_request_ids(std::string_view text);
+
+// The same in one line, which ends in "…" if it would exceed `width` bytes.
+[[nodiscard]] std::string fitted(std::string_view original, std::size_t width);
 
 // Rewrites "requested #N …" and "answer #N …" so that "#" marks only the numbers by which a
 // violation names operations. A client counts its operations from 0, but the history counts from 1.

@@ -1,0 +1,61 @@
+#include "sim/report/diagnosis/circumstances.hpp"
+
+#include <doctest/doctest.h>
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace lockstep::sim::diagnosis {
+namespace {
+
+TracedStep step_with(std::uint64_t number, std::uint32_t node, std::string state,
+                     std::vector<TracedSend> sent = {}) {
+  TracedStep step;
+  step.number = number;
+  step.node = NodeId(node);
+  step.state = std::move(state);
+  step.sent = std::move(sent);
+  return step;
+}
+
+TracedSend hello_to(std::uint64_t id, std::uint32_t node, std::string lost = "") {
+  return {id, NodeId(node), "hello", {}, std::move(lost)};
+}
+
+ExplainedViolation failed_check(std::uint64_t last_step, std::string text = "it failed") {
+  return {{"rule", std::move(text), nobody, Instant(), std::vector<NamedNotice>()}, last_step};
+}
+
+TEST_CASE("a lost message is listed unless a copy arrived or a later one followed") {
+  const std::vector<TraceLine> lines{
+      step_with(1, 1, "", {hello_to(1, 2, "loss"), hello_to(2, 3, "cut"), hello_to(3, 4)}),
+      step_with(2, 1, "", {hello_to(4, 2), hello_to(5, 5), hello_to(6, 5, "loss")}),
+      TracedDrop{Instant(), NodeId(4), 3}};
+  CHECK(lost_messages_text(TraceIndex(lines, 2), failed_check(2)) ==
+        "messages that were lost and not sent again:\n"
+        "   0.000 s    n1 to n3: hello\n"
+        "   0.000 s    n1 to n4: hello\n");
+  CHECK(lost_messages_text(TraceIndex(lines, 3), failed_check(2)).empty());
+}
+
+TEST_CASE("the states are those of the running nodes at the check") {
+  const std::vector<TraceLine> lines{
+      step_with(1, 1, "x=1"), step_with(2, 2, "x=2"), step_with(3, 3, "x=3"),
+      TracedFault{Instant(), "crash", "", {NodeId(2)}, {}}, step_with(4, 1, "x=4")};
+  CHECK(states_text(TraceIndex(lines, 4), failed_check(3)) ==
+        "state of the running nodes at the check:\n  n1 x=1\n  n3 x=3\n");
+  CHECK(states_text(TraceIndex(lines, 5), failed_check(3)).empty());
+}
+
+TEST_CASE("a long state keeps the fields that the violation mentions or that differ") {
+  const std::string same = " log=" + std::string(200, 'x') + " term=7";
+  const std::vector<TraceLine> lines{step_with(1, 1, "vote=1" + same),
+                                     step_with(2, 2, "vote=2" + same)};
+  CHECK(states_text(TraceIndex(lines, 2), failed_check(2, "two votes in a term")) ==
+        "state of the running nodes at the check:\n  n1 vote=1 term=7 …\n  n2 vote=2 term=7 …\n");
+}
+
+}  // namespace
+}  // namespace lockstep::sim::diagnosis
