@@ -34,7 +34,7 @@ bool needs_connections_or_folders(const Feature::Context& c) {
 
 std::vector<Feature> protocol_features() {
   constexpr Support no_programs =
-      refused("unmodified programs run only in the simulator", "use a simulated run");
+      refused("servers and Maelstrom programs run only in the simulator", "use a simulated run");
   constexpr Support only_messages =
       refused("only the simulator provides connections and folders", "use a simulated run");
   constexpr Support no_coin = refused("real nodes have no common coin", "use a simulated run");

@@ -308,7 +308,7 @@ class Server(Program, Case):
     column = "Server"
     store = server({"http": {"put": {"path": "/{key}", "body": "{value}"}, "get": {"path": "/{key}", "absent": 404}}})
     transactions = server({"command": python("programs/clients_transactions.py", "versions")}, mix={"transact": 1})
-    refusals = Program.refusals | {"`debug`": "cannot step through whole programs"}
+    refusals = Program.refusals | {"`debug`": "cannot step through servers"}
 
     def output_around_a_crash(self, commands):
         config = {"command": ["/bin/sh", "-c", f"{commands}; exec sleep 60"], "ready": "file="}

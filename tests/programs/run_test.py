@@ -174,8 +174,8 @@ def keys(cases):
                          ({"config": {"command": "store > out"}}, "needs a shell"),
                          ({"config": {"files": {"../x": ""}}}, "outside the node's folder"),
                          ({"config": {"files": {"x": {"copy": "absent"}}}}, "no file 'absent' beside the scenario"),
-                         ({"faults": [{"at": "1 s", "twins": "n1"}]}, "does not apply to whole programs"),
-                         ({"edits": [{"step": 1, "drop": 1}]}, "does not apply to whole programs")):
+                         ({"faults": [{"at": "1 s", "twins": "n1"}]}, "does not apply to servers"),
+                         ({"edits": [{"step": 1, "drop": 1}]}, "does not apply to servers")):
         (cases.folder / "case.json").write_text(json.dumps(scenario(**change)))
         answer = cases.command("validate", "case.json")
         cases.that(answer.code == 65 and text in answer.err + answer.out, f"validate says {text}", answer)
@@ -206,7 +206,7 @@ def commands(cases):
     cases.equal(answer.code, 0, "a sweep", answer)
     for words in (("explore", "kept.json"), ("debug", "kept.json"), ("run", "kept.json", "--on", "processes")):
         answer = cases.command(*words)
-        cases.that(answer.code == 65 and "whole programs" in answer.err, f"{words} is refused", answer)
+        cases.that(answer.code == 65 and "servers" in answer.err, f"{words} is refused", answer)
 
     (cases.folder / "store").unlink()
     moved = shutil.move(heir.summary["path"], cases.folder / "far/moved")

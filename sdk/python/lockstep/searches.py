@@ -88,7 +88,7 @@ def fuzz(protocol: Place, /, *, seeds: range | str | None = None, minutes: float
         campaign = lockstep.fuzz("vote.py", seeds=range(1, 101), nodes=3)
         assert campaign.passed, campaign.findings
 
-    `protocol` may also be a scenario file, such as one of unmodified programs.
+    `protocol` may also be a scenario file, such as one of a server.
     The keywords are named after the command's flags. `base` is its --from, and changes are those of run().
     """
     named = protocol if isinstance(protocol, str) else os.path.abspath(protocol)

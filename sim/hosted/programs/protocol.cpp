@@ -47,7 +47,7 @@ Outcome run_programs(const Scenario& scenario, Fabric& fabric, const RunOptions&
   if (options.real != nullptr || options.encoded != nullptr || options.replay != nullptr ||
       options.director != nullptr) {
     throw ScenarioError(scenario.file, {}, "protocol",
-                        "whole programs cannot be explored or run on real nodes; use 'run' without "
+                        "servers cannot be explored or run on real nodes; use 'run' without "
                         "--on, or 'fuzz'");
   }
   static const std::optional<std::string> obstacle = supervisor::virtual_time_obstacle();

@@ -276,7 +276,7 @@ void check_program(const Value& value, const Scenario& scenario, const Settings&
 
 void refuse_unsupported(Reader& top, const Scenario& scenario) {
   const auto refuse = [](const Value& place, const std::string& why) {
-    place.fail_at_key("does not apply to whole programs, " + why +
+    place.fail_at_key("does not apply to servers, " + why +
                       "; leave it out, and use 'run' or 'fuzz'");
   };
   const std::pair<const char*, const char*> keys[] = {

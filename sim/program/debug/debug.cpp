@@ -50,7 +50,7 @@ Scenario load_for_debugging(const ScenarioFlags& flags) {
   Scenario scenario = flags.load();
   if (runs_programs(*scenario.format)) {
     throw ScenarioError(scenario.file, {}, "protocol",
-                        "the debugger cannot step through whole programs; use 'run' and its "
+                        "the debugger cannot step through servers; use 'run' and its "
                         "report, or 'replay --until'");
   }
   if (scenario.nodes + scenario.workload.clients > most_endpoints) {

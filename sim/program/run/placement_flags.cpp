@@ -43,7 +43,7 @@ void PlacementFlags::refuse_contradictions() const {
 bool PlacementFlags::uses_lockstepd(const Scenario& scenario) const {
   if (on != "simulator" && runs_programs(*scenario.format)) {
     throw ScenarioError(scenario.file, {}, "protocol",
-                        "whole programs run only in the simulator; leave out --on");
+                        "servers run only in the simulator; leave out --on");
   }
   if (on != "processes" || node == "generic" || clients == "hosts") return false;
   const auto& names = protocols_in_lockstepd;

@@ -46,7 +46,7 @@ function buildHelp() {
       item('✕ on an arrow: a lost message. Between the lines, the message was lost in transit (drawn close to its sender). On a line, it arrived, but the receiver was down or the link had been cut.'),
       item('Orange name: a traitor, or twins, whose two copies share the line. ◆ on an arrow: a message that a traitor altered, composed or omitted.'),
       item('Coloured backgrounds: during a partition, rows of the same colour can still reach each other. Hatched rows: down or paused.'),
-      item('For whole programs, a blue bar is a TCP connection and a grey one an attempt; ✕ marks a failure. A green bar is a sync. An orange bar runs from a write to the power failure that lost it.'),
+      item('For servers, a blue bar is a TCP connection and a grey one an attempt; ✕ marks a failure. A green bar is a sync. An orange bar runs from a write to the power failure that lost it.'),
       item('Bars on a client’s line: operations, green ok, ✕ failed, ? unknown.')),
     element('p', {}, 'Wheel or pinch zooms, dragging moves, shift and wheel scroll rows. Keys, with the diagram focused:'),
     element('p', {}, ...[['← →', 'move'], ['+ −', 'zoom'], ['0', 'whole run'], ['N P', 'next, previous event'], [', .', 'previous, next step'], ['Esc', 'clear selection']]
