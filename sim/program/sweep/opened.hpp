@@ -26,6 +26,7 @@ struct SweepFlags {
   bool no_wait = false, status = false, json = false, afresh = false, quiet = false;
   std::vector<std::string> given;  // the names of the flags that stood on the line
   PlacementFlags placement;
+  bool verbose = false;
 
   [[nodiscard]] bool of_folder() const { return std::filesystem::is_directory(scenario.file); }
 };

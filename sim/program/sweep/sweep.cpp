@@ -6,6 +6,7 @@
 
 #include "sim/base/file_extension.hpp"
 #include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/flag_order.hpp"
 #include "sim/program/common/terminal.hpp"
 #include "sim/program/common/whole_files.hpp"
 #include "sim/program/results/results.hpp"
@@ -179,6 +180,10 @@ Word sweep_word() {
             "sweep again");
   flags.scenario.add_strict_flag(word);
   word.flag("--quiet", flags.quiet, "print only the last line");
+  word.flag("--verbose", flags.verbose,
+            "print the mean and quantiles of every metric at each point");
+  list_first(word, {"--set", "--seed", "--jobs", "--out", "--strict", "--quiet", "--verbose",
+                    "--afresh", "--status", "--json", "--on"});
   word.runs([&] { return sweep(flags); });
   return word;
 }

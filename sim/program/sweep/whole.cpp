@@ -21,6 +21,7 @@
 #include "sim/program/results/tables/csv_text.hpp"
 #include "sim/program/sweep/engines.hpp"
 #include "sim/program/sweep/measured.hpp"
+#include "sim/program/sweep/overview.hpp"
 #include "sim/program/sweep/twins_runs.hpp"
 #include "sim/program/sweep/verdict.hpp"
 
@@ -168,7 +169,9 @@ int finish(const SweepFlags& flags, const OpenedSweep& sweep, std::uint64_t not_
   std::error_code ignored;  // it was not there
   fs::remove(sweep.folder / incomplete_table, ignored);
   shards.remove();
-  if (!flags.quiet) print_points(points);
+  if (!flags.quiet && flags.verbose) print_points(points);
+  if (!flags.quiet && !flags.verbose)
+    fmt::print("{}", sweep_overview(sweep.work.scenario, runs, points));
   if (!flags.quiet) fmt::print("{}", findings);
   if (!flags.quiet && not_passed > 0) tell_first_not_passed(runs, sweep);
   print_judged(judged, flags.quiet);
