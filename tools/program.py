@@ -59,7 +59,7 @@ def find_failure(file: str, settings: list[str], flags: argparse.Namespace) -> N
     folder = Path("results", "fuzz", "programs", Path(file).stem)
     earlier = findings_in(folder)
     lockstep("fuzz", file, *settings, "--seeds", flags.seeds, "--stop-at", "1", "--jobs", flags.jobs,
-             codes=(0, 1, 2), capture=False)
+             "--shrink-seconds", "0", codes=(0, 1, 2), capture=False)
     saved = findings_in(folder) - earlier
     if not saved:
         raise Failed("the campaign found no failure; try other --seeds", 2)

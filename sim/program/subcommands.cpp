@@ -4,10 +4,10 @@
 namespace lockstep::sim {
 
 std::vector<Word> engine_subcommands() {
-  return {run_word(real::run), validate_word(), list_word(),      show_word(),   sweep_word(),
-          merge_word(),        compare_word(),  fuzz_word(),      shrink_word(), explore_word(),
-          replay_word(),       lin_word(),      stats_word(),     report_word(), bundle_word(),
-          maelstrom_word(),    twins_word(),    calibrate_word(), debug_word()};
+  return {run_word(real::run), fuzz_word(),     shrink_word(), sweep_word(),    stats_word(),
+          list_word(),         validate_word(), show_word(),   debug_word(),    explore_word(),
+          replay_word(),       compare_word(),  report_word(), bundle_word(),   merge_word(),
+          maelstrom_word(),    lin_word(),      twins_word(),  calibrate_word()};
 }
 
 }  // namespace lockstep::sim

@@ -146,7 +146,7 @@ class Model(Case):
     def test_byzzfuzz_without_partitions_keeps_the_deadline(self):
         self.plant("one node never decides")
         self.scenario(calm={"progress_within": "500 ms"}, **BROADCAST)
-        self.assertIn("times: progress", self.lockstep("fuzz", "broadcast.py", "--from", "s.json",
+        self.assertIn("times: progress", self.lockstep("fuzz", "broadcast.py", "--from", "s.json", "--verbose",
                                                        "--byzzfuzz", "1,0,2", "--seeds", "1..6", code=1))
 
     def test_a_campaign_corrupts_by_stake(self):

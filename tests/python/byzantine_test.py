@@ -48,7 +48,7 @@ class Search(Project):
     def test_the_fuzzer_finds_votes_that_are_not_verified(self) -> None:
         self.plant(" and self.verify(vote)", "")
         output = self.lockstep("fuzz", "signed_echo.py", "--seeds", "1..300", "--stop-at", "1", code=1)
-        self.assertRegex(output, "1 times: (agreement|validity)")
+        self.assertRegex(output, r"seed \d+: violated: (agreement|validity)")
 
     def test_shards_of_a_sample_merge_into_the_same_table(self) -> None:
         sample = ("sweep", FILE, "--set", "sweep.twins.sample=4", "--jobs", "1")

@@ -107,7 +107,7 @@ class Settings(Subjects):
 
     def test_a_skipped_strategy_has_its_reason(self):
         self.assertIn("'duration'", self.fuzz("p.py", 5, "duration=60 s")["strategies"]["skipped"]["walks"])
-        printed = self.lockstep("fuzz", "bully", "--seeds=1..5")
+        printed = self.lockstep("fuzz", "bully", "--seeds=1..5", "--verbose")
         self.assertIn("strategies used: broad 5\n", printed)
         self.assertIn("strategies skipped: dense, epochs, feedback (the protocol does not describe", printed)
 

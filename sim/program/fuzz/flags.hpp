@@ -17,9 +17,9 @@ struct FuzzFlags {
   std::optional<double> minutes;
   std::vector<std::string> without;
   unsigned jobs = 1, twice = 5;
-  std::uint64_t patience = 60;
+  std::uint64_t patience = 60, shrink_seconds = 5;
   std::optional<std::uint64_t> stop_at, print, dies, hangs;
-  bool json = false, no_write = false, strict = false, walks = false;
+  bool json = false, no_write = false, strict = false, walks = false, verbose = false;
 
   std::string engine = "local";
   std::uint64_t shards = 4;

@@ -13,6 +13,7 @@
 #include "sim/hosted/administration/requests.hpp"
 #include "sim/hosted/fuzzing.hpp"
 #include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/flag_order.hpp"
 #include "sim/program/common/own_command.hpp"
 #include "sim/program/common/progress_log.hpp"
 #include "sim/program/common/whole_files.hpp"
@@ -26,6 +27,7 @@
 #include "sim/program/fuzz/generation.hpp"
 #include "sim/program/fuzz/programs.hpp"
 #include "sim/program/fuzz/shard_result.hpp"
+#include "sim/program/fuzz/shrunk_finding.hpp"
 #include "sim/program/fuzz/strategies.hpp"
 #include "sim/program/fuzz/subject.hpp"
 #include "sim/program/fuzz/summary.hpp"
@@ -103,11 +105,16 @@ void require_room_for_rounds(const CampaignPlan& plan) {
   }
 }
 
-void read_strategies(const FuzzFlags& flags, CampaignPlan& plan) {
-  const std::vector<std::string>& without = flags.without;
+std::vector<std::string_view> known_strategies() {
   std::vector<std::string_view> known(guided::strategy_names.begin(), guided::strategy_names.end());
   known.insert(known.end(), {walk::strategy_name, crash_point_strategy, hosted::membership,
                              hosted::transfers, hosted::compaction});
+  return known;
+}
+
+void read_strategies(const FuzzFlags& flags, CampaignPlan& plan) {
+  const std::vector<std::string>& without = flags.without;
+  const std::vector<std::string_view> known = known_strategies();
   for (const std::string& name : without) {
     if (std::find(known.begin(), known.end(), name) == known.end())
       throw BadUsage(fmt::format("--without: expected one of {}, not {}", fmt::join(known, ", "),
@@ -332,7 +339,8 @@ int fuzz(const FuzzFlags& flags) {
   list_tolerance(plan, *result);
   if (corpus) corpus->save();
   const CampaignSummary summary{plan, *result, findings.found(), flags.settings};
-  fmt::print("{}", flags.json ? summary.json().dump() + "\n" : summary.text());
+  if (!flags.json && !result->interrupted) print_shrunk_findings(findings.found(), flags);
+  fmt::print("{}", flags.json ? summary.json().dump() + "\n" : summary.text(flags.verbose));
   if (flags.junit) summary.write_junit_report(*flags.junit);
   if (result->interrupted) return exit_interrupted;
   if (result->findings == 0)
@@ -361,9 +369,10 @@ Word fuzz_word() {
   std::vector<std::string> attacked;
   for (const Protocol& protocol : protocols())
     if (protocol.attacks) attacked.push_back(protocol.format.name);
-  Word word("fuzz",
-            "Fuzz a protocol with randomly generated scenarios. Exit 1 if an invariant is "
-            "violated, or a run crashes or hangs. Exit 2 if nothing was judged.");
+  Word word(
+      "fuzz",
+      "Fuzz a protocol or a server with randomly generated scenarios. Exit 1 if an invariant is "
+      "violated, or a run crashes or hangs. Exit 2 if nothing was judged.");
   auto& flags = word.keep<FuzzFlags>();
   word.given = &flags.given;
   command_line::Value protocol = one_of(flags.protocol, attacked);
@@ -373,15 +382,15 @@ Word fuzz_word() {
   };
   word.argument(
       "PROTOCOL", protocol,
-      fmt::format(
-          "{}; a program such as ring.py; or a scenario file, such as one of unmodified programs",
-          fmt::join(attacked, ", ")));
+      fmt::format("your own protocol, such as ring.py; a scenario file, also of a server or a "
+                  "Maelstrom program; or one of {}",
+                  fmt::join(attacked, ", ")));
   word.flag(
       "--seeds A..B", flags.seeds,
       "inclusive range of seeds; A.. continues until the time limit (default: new random seeds)");
-  word.flag(
-      "--minutes N", within(flags.minutes, 0.01, 100'000.0),
-      "time limit (default: 1, or 5 for unmodified programs, unless --seeds has an upper end)");
+  word.flag("--minutes N", within(flags.minutes, 0.01, 100'000.0),
+            "time limit (default: 1, or 5 for servers and Maelstrom programs, or none if --seeds "
+            "has an upper end)");
   word.flag("--jobs N", within(flags.jobs, 1, 1024),
             "number of worker processes; with --engine parallel, per host, and one per core unless "
             "set; with --engine slurm, per task");
@@ -399,10 +408,10 @@ Word fuzz_word() {
   word.flag("--budget", one_of(flags.budget, {"majority", "none"}),
             "fault budget. majority: a majority is available in the end, and liveness is required; "
             "none: check safety only");
-  word.flag("--without STRATEGY", flags.without,
-            "switch off one strategy, such as feedback");
-  word.flag("--walks", flags.walks,
-            "make every run a walk, whose faults follow the nodes' steps");
+  word.flag(
+      "--without STRATEGY", flags.without,
+      fmt::format("switch off one of {}; may be repeated", fmt::join(known_strategies(), ", ")));
+  word.flag("--walks", flags.walks, "make every run a walk, whose faults follow the nodes' steps");
   word.flag("--out FOLDER", flags.out,
             "save failing scenarios as FOLDER/<protocol>/seed-<seed>.json");
   word.flag("--twice PERCENT", within(flags.twice, 0, 100),
@@ -412,7 +421,13 @@ Word fuzz_word() {
             "seconds without progress until a run counts as hung");
   word.flag("--print SEED", flags.print,
             "print the scenario generated from this seed without running it");
-  word.flag("--no-write", flags.no_write, "do not save failing scenarios or change the corpus");
+  word.flag("--no-write", flags.no_write,
+            "do not save or shrink failing scenarios, or change the corpus");
+  word.flag(
+      "--shrink-seconds N", within(flags.shrink_seconds, 0, 86'400),
+      "shrink the first violation of each rule for this long, and explain it; 0 does neither");
+  word.flag("--verbose", flags.verbose,
+            "also list the injected faults, the coverage conditions and the strategies");
   word.flag("--strict", flags.strict, "exit 2 if a declared check was never judged");
   word.flag("--junit FILE", flags.junit, "also write a JUnit XML report");
   word.flag("--json", flags.json, "print only one JSON object");
@@ -420,6 +435,8 @@ Word fuzz_word() {
   // For tests: the run of this seed aborts, or never ends.
   word.flag("--dies-at SEED", flags.dies, "").hidden = true;
   word.flag("--hangs-at SEED", flags.hangs, "").hidden = true;
+  list_first(word, {"--seeds", "--minutes", "--stop-at", "--jobs", "--set", "--ignore", "--strict",
+                    "--verbose", "--out", "--corpus", "--junit", "--json"});
   word.runs([&] { return fuzz(flags); });
   return word;
 }

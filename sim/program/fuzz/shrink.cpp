@@ -43,6 +43,7 @@ struct ShrinkFlags {
   unsigned jobs = 1;
   std::uint64_t seconds = 60, patience = 10;
   bool json = false;
+  std::string explain_in;          // for `fuzz`: the folder for a report; the JSON then explains it
   std::vector<std::string> given;  // the names of the flags on the command line
 };
 
@@ -329,9 +330,11 @@ Json smallest_scenario(const Json& plain, const ProtocolFormat& format, const Ru
 
 // Runs the written file as a user would, which also writes the report. Returns the run's summary,
 // or null after saying why the run was not the same.
-Json confirm_with_report(const fs::path& path, const Json& digest) {
-  const Json summary = Json::parse(
-      output_of_self({"run", "--fabric", "loop", "--json", "--", path.string()}), nullptr, false);
+Json confirm_with_report(const ShrinkFlags& flags, const fs::path& path, const Json& digest) {
+  std::vector<std::string> words{"run", "--fabric", "loop", "--json", "--with-timeline"};
+  if (!flags.explain_in.empty()) words.push_back("--out=" + flags.explain_in);
+  words.insert(words.end(), {"--", path.string()});
+  const Json summary = Json::parse(output_of_self(words), nullptr, false);
   if (!summary.is_object())
     throw OutputError(path.string() + ": the scenario was written, but its report was not");
   if (summary.at("digest") == digest) return summary;
@@ -342,6 +345,12 @@ Json confirm_with_report(const fs::path& path, const Json& digest) {
   return nullptr;
 }
 
+std::string explanation_of(const Json& run) {
+  std::string text;
+  for (const Json& line : run.at("timeline")) text += line.get<std::string>() + "\n";
+  return text + run.value("chain", "");
+}
+
 int shrink_file(ShrinkFlags flags) {
   const Scenario loaded = load_named(flags.file);
   require_loop(loaded);
@@ -349,6 +358,7 @@ int shrink_file(ShrinkFlags flags) {
   const bool of_programs = runs_programs(scenario);
   if (of_programs && std::ranges::count(flags.given, "--seconds") == 0) flags.seconds = 600;
   if (of_programs && std::ranges::count(flags.given, "--patience") == 0) flags.patience = 60;
+  if (!flags.explain_in.empty()) require_writable(flags.explain_in);
   const fs::path path = path_of(flags, loaded);
   Laboratory laboratory(flags, {path.string() + ".log", "shrink"}, *loaded.format);
   const auto start = Clock::now();
@@ -383,8 +393,9 @@ int shrink_file(ShrinkFlags flags) {
   }
   const Json result = write_result(path, small, *last, scenario);
   const bool complete = !laboratory.expired();
-  const bool has_report = of_programs && repeated.digest;
-  const Json run = has_report ? confirm_with_report(path, digest_text(*repeated.digest)) : Json();
+  const bool has_report = (of_programs || !flags.explain_in.empty()) && repeated.digest;
+  const Json run =
+      has_report ? confirm_with_report(flags, path, digest_text(*repeated.digest)) : Json();
   if (has_report && run.is_null()) return exit_not_deterministic;
   const std::string report = has_report ? run.at("path").get<std::string>() + "/report.html" : "";
   const std::chrono::duration<double> spent = Clock::now() - start;
@@ -401,6 +412,8 @@ int shrink_file(ShrinkFlags flags) {
                 {"seconds", spent.count()},
                 {"complete", complete}};
     if (has_report) answer.update({{"digest", run.at("digest")}, {"report", report}});
+    if (has_report && !flags.explain_in.empty())
+      answer.update({{"size", count_text(result)}, {"explanation", explanation_of(run)}});
     fmt::print("{}\n", json_text(answer));
     return exit_pass;
   }
@@ -418,7 +431,7 @@ int shrink_file(ShrinkFlags flags) {
 
 Word shrink_word() {
   Word word("shrink",
-            "Reduce a failing scenario to a minimal one that still fails. Exit 2 if the scenario "
+            "Reduce a failing scenario to a small one that still fails. Exit 2 if the scenario "
             "does not fail.");
   auto& flags = word.keep<ShrinkFlags>();
   word.given = &flags.given;
@@ -427,13 +440,15 @@ Word shrink_word() {
   word.flag("--rule RULE", flags.rule,
             "invariant that must stay violated (default: the one FILE expects, or the first one "
             "violated)");
-  word.flag(
-      "--seconds N", within(flags.seconds, 1, 86'400),
-      "stop after N seconds and keep the smallest scenario so far (600 for unmodified programs)");
+  word.flag("--seconds N", within(flags.seconds, 1, 86'400),
+            "stop after N seconds and keep the smallest scenario so far (600 for servers and "
+            "Maelstrom programs)");
   word.flag("--jobs N", within(flags.jobs, 1, 1024), "number of worker processes");
   word.flag("--patience N", within(flags.patience, 1, 86'400),
-            "seconds without progress until a run counts as hung (60 for unmodified programs)");
+            "seconds without progress until a run counts as hung (60 for servers and Maelstrom "
+            "programs)");
   word.flag("--json", flags.json, "print only one JSON object");
+  word.flag("--explain-in FOLDER", flags.explain_in, "").hidden = true;
   word.runs([&] { return shrink_file(flags); });
   return word;
 }

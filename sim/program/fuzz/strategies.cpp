@@ -40,7 +40,8 @@ std::string switched_off(const CampaignPlan& plan, std::string_view name) {
 }
 
 std::string obstacle_to_guidance(const CampaignPlan& plan, const std::string& strategy) {
-  if (!plan.programs.empty()) return "the fuzzer cannot see the steps of an unmodified program";
+  if (!plan.programs.empty())
+    return "the fuzzer cannot see the steps of a server or a Maelstrom program";
   if (plan.byzzfuzz) return "--byzzfuzz generates only rounds";
   if (plan.base && !plan.kept) return "--from only varies the faults of its file";
   const auto misfit = plan.misfits.find(strategy);
@@ -168,15 +169,18 @@ Json strategy_report(const CampaignPlan& plan, const CampaignResult& result) {
   return {{"used", used}, {"skipped", skipped}};
 }
 
-std::string strategy_text(const Json& report) {
+std::string used_strategies_text(const Json& report) {
   std::vector<std::string> used;
   for (const auto& [name, runs] : report.at("used").items())
     used.push_back(name + " " + runs.dump());
+  return used.empty() ? "" : fmt::format("strategies used: {}\n", fmt::join(used, ", "));
+}
+
+std::string skipped_strategies_text(const Json& report) {
   std::map<std::string, std::vector<std::string>> by_reason;
   for (const auto& [name, why] : report.at("skipped").items())
     by_reason[why.get<std::string>()].push_back(name);
-  std::string text =
-      used.empty() ? "" : fmt::format("strategies used: {}\n", fmt::join(used, ", "));
+  std::string text;
   for (const auto& [why, names] : by_reason)
     text += fmt::format("strategies skipped: {} ({})\n", fmt::join(names, ", "), why);
   return text;

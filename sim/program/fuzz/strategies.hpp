@@ -20,6 +20,7 @@ namespace lockstep::sim {
 
 // {"used": {STRATEGY: runs}, "skipped": {STRATEGY: reason}}.
 [[nodiscard]] Json strategy_report(const CampaignPlan& plan, const CampaignResult& result);
-[[nodiscard]] std::string strategy_text(const Json& report);
+[[nodiscard]] std::string used_strategies_text(const Json& report);
+[[nodiscard]] std::string skipped_strategies_text(const Json& report);
 
 }  // namespace lockstep::sim

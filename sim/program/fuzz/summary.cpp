@@ -32,6 +32,20 @@ static std::string unchecked_model(const CampaignPlan& plan, const CheckList& ch
   return {};
 }
 
+// A protocol that promises no progress has made no mistake that deserves a warning.
+static std::string checks_text(const CampaignPlan& plan, const CampaignResult& result) {
+  const ProtocolFormat& format = protocol_named(plan.protocol).format;
+  const auto recovery = result.checks.entries().find("recovery");
+  const bool is_undeclared = format.definition && format.liveness_rules.empty() &&
+                             !format.definition->description().fuzzing.recovers_within;
+  if (!is_undeclared || result.strict || recovery == result.checks.entries().end() ||
+      recovery->second.judged > 0 || recovery->second.waived)
+    return result.checks.text(!plan.programs.empty());
+  CheckList declared = result.checks;
+  declared.remove("recovery");
+  return declared.text(false) + "not checked: liveness (the protocol promises none)\n";
+}
+
 std::string why_undecided(const CampaignPlan& plan, const CampaignResult& result) {
   if (result.findings > 0 || result.interrupted) return {};
   if (!result.incomplete.empty()) return result.incomplete;
@@ -111,14 +125,18 @@ Json CampaignSummary::json() const {
   return out;
 }
 
-std::string CampaignSummary::text() const {
-  std::string out = plan.byzzfuzz ? "" : result.coverage.table() + "\n";  // of timed faults
-  out += strategy_text(strategy_report(plan, result));
+std::string CampaignSummary::text(bool verbose) const {
+  // ByzzFuzz has no timed faults.
+  std::string out = verbose && !plan.byzzfuzz ? result.coverage.table() + "\n" : "";
+  const Json strategies = strategy_report(plan, result);
+  if (verbose) out += used_strategies_text(strategies);
+  if (verbose || result.findings == 0) out += skipped_strategies_text(strategies);
   out += crash_point_text(crash_point_coverage(plan, result));
   if (const auto idle = faults_without_effect(plan, result); !idle.empty() && result.findings == 0)
     out += fmt::format("faults without effect: {}\n", fmt::join(idle, ", "));
-  for (const auto& [fingerprint, times] : findings.times)
-    out += fmt::format("{} times: {}\n", times, fingerprint);
+  for (const auto& [fingerprint, times] : findings.times) {
+    if (verbose || result.findings > 1) out += fmt::format("{} times: {}\n", times, fingerprint);
+  }
   if (result.first_undecided) {
     out += fmt::format("undecided: {} runs, the first with seed {}: {}\n", result.undecided,
                        *result.first_undecided, result.undecided_text);
@@ -141,7 +159,7 @@ std::string CampaignSummary::text() const {
   if (!settings.empty()) out += fmt::format("settings: {}\n", fmt::join(settings, ", "));
   if (result.findings == 0 && plan.programs.empty())
     out += result.never_seen.text(protocol_named(plan.protocol));
-  out += "judged: " + result.judged.text() + "\n" + result.checks.text(!plan.programs.empty());
+  out += "judged: " + result.judged.text() + "\n" + checks_text(plan, result);
   if (const std::string why = why_undecided(plan, result); !why.empty()) out += why + "\n";
   return out + fmt::format("verdict: {}  seeds: {}..{}  undecided: {}  findings: {}{}\n",
                            campaign_verdict(plan, result), plan.first,
@@ -152,7 +170,7 @@ std::string CampaignSummary::text() const {
 void CampaignSummary::write_junit_report(const std::string& path) const {
   using enum JUnitCase::Result;
   JUnitCase whole{"campaign", passed,
-                  result.interrupted ? "interrupted" : why_undecided(plan, result), text(),
+                  result.interrupted ? "interrupted" : why_undecided(plan, result), text(true),
                   result.wall_seconds};
   if (result.findings > 0)
     whole.message = fmt::format("{} findings in {} runs", result.findings, result.runs);

@@ -34,7 +34,8 @@ struct CampaignSummary {
   const FindingsByKind& findings;
   const std::vector<std::string>& settings;  // as given to --set
 
-  [[nodiscard]] std::string text() const;
+  // Only the verbose text lists what the campaign did. Both say what it left unchecked.
+  [[nodiscard]] std::string text(bool verbose) const;
   [[nodiscard]] Json json() const;
   void write_junit_report(const std::string& path) const;
 };

@@ -12,6 +12,7 @@
 #include "sim/base/file_extension.hpp"
 #include "sim/base/process/programs.hpp"
 #include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/flag_order.hpp"
 #include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/terminal.hpp"
 #include "sim/program/results/judged_file.hpp"
@@ -49,6 +50,7 @@ struct RunFlags : PlacementFlags {
   unsigned jobs = 1;
   bool in_suite = false;  // this is one of several runs
   std::optional<std::uint64_t> sample_rows;
+  bool with_timeline = false;  // in the JSON summary
 };
 
 constexpr std::size_t most_shiviz_bytes = 64u << 20;
@@ -177,11 +179,23 @@ void print_timeline(const Scenario& scenario, const Recording& recording, const 
   if (!chain.empty()) fmt::print("{}\n", chain);
 }
 
+// Whether a warning says the same as "REASON; REMEDY", and also names the checks.
+bool is_repeated_by_warning(const std::string& reason, const std::vector<std::string>& reasons) {
+  const std::size_t remedy = reason.find("; ");
+  return remedy != std::string::npos &&
+         std::any_of(reasons.begin(), reasons.end(), [&](const std::string& other) {
+           return other.starts_with("warning: " + reason.substr(0, remedy) + ", so ") &&
+                  other.ends_with(reason.substr(remedy));
+         });
+}
+
 void print_verdict(const RunFlags& flags, const RunRecord& record, bool differs) {
   const Scenario& scenario = *record.scenario;
   const Outcome& outcome = *record.outcome;
   const bool simulated = flags.on == "simulator";
-  for (const auto& reason : outcome.reasons) fmt::print("{}\n", reason);
+  for (const auto& reason : outcome.reasons) {
+    if (!is_repeated_by_warning(reason, outcome.reasons)) fmt::print("{}\n", reason);
+  }
   if (!scenario.sweep.claims.empty()) fmt::print("{}\n", unchecked_sweep_note);
   if (!scenario.expect.violates.empty() && outcome.verdict == RunVerdict::pass) {
     fmt::print("violated as expected: {}\n", scenario.expect.violates);
@@ -199,6 +213,8 @@ void print_json_summary(const RunFlags& flags, const RunRecord& record, const st
   summary["path"] = path;
   if (recording != nullptr && !record.outcome->violations.empty())
     summary["chain"] = causal_chain(*record.scenario, *recording, *record.outcome);
+  if (recording != nullptr && flags.with_timeline)
+    summary["timeline"] = tell_story(recording->lines(), {}, record.scenario->protocol, 20);
   if (flags.in_suite && !record.scenario->sweep.claims.empty())
     summary["reasons"].push_back(unchecked_sweep_note);
   fmt::print("{}\n", json_text(summary));
@@ -371,6 +387,10 @@ Word run_word(RealRunner on_generic_nodes) {
   add_break_flag(word, flags.break_at);
   // For the second process of --twice.
   word.flag("--step-digests FILE", flags.step_digests, "").hidden = true;
+  // For the explanation of a shrunk finding.
+  word.flag("--with-timeline", flags.with_timeline, "").hidden = true;
+  list_first(word, {"--seed", "--set", "--out", "--strict", "--quiet", "--json", "--junit",
+                    "--jobs", "--trace", "--twice", "--no-write", "--fabric", "--on"});
   return word;
 }
 
