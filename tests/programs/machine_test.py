@@ -25,9 +25,9 @@ class Cases:
     def __init__(self, program):
         self.program, self.checks = program, Checks()
 
-    def run(self, faults=(), **config):
+    def run(self, faults=(), duration="30 s", **config):
         """The answer, and the lines of n1's log without their times."""
-        scenario = {"format": 1, "title": "x", "protocol": "programs", "nodes": 1, "duration": "30 s",
+        scenario = {"format": 1, "title": "x", "protocol": "programs", "nodes": 1, "duration": duration,
                     "faults": faults, "config": {"on_exit": "stay_down", **config}}
         with tempfile.TemporaryDirectory() as folder:
             file = pathlib.Path(folder, "scenario.json")
@@ -108,10 +108,21 @@ class Cases:
             self.checks.equal((lines, "preempted in real time" in answer.out), (["done"], is_reported),
                               "spinning is reported if its rounds differ", answer)
 
+    def endless_loops(self):
+        """The shell is a second process, which could end the loop through shared memory."""
+        def loop(start):
+            return self.run(command=["sh", "-c", '"$@"; true', "sh", *python(f"{start}\nwhile True: pass")],
+                            cpu_limit="1 s", duration="3 s")[0]
+        alone = loop("")
+        self.checks.that(alone.code == 1 and "server stuck" in alone.out, "a lone thread in a loop is stuck", alone)
+        one_of_two = loop("import _thread; _thread.start_new_thread(time.sleep, (99,))")
+        self.checks.that(one_of_two.code == 0 and "which may be an endless loop" in one_of_two.out,
+                         "one thread of several may poll, but the verdict says so", one_of_two.out)
+
 
 def main():
     cases = Cases(program_from_arguments(__doc__))
-    for case in (cases.facts, cases.clocks, cases.processes, cases.honesty):
+    for case in (cases.facts, cases.clocks, cases.processes, cases.honesty, cases.endless_loops):
         case()
     return cases.checks.finish()
 

@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <csignal>
 
+#include "core/text/to_text.hpp"
+
 namespace lockstep::sim::supervisor {
 namespace {
 
@@ -39,8 +41,8 @@ std::ptrdiff_t canonical_turn(std::vector<std::uint64_t> cycle) {
 }  // namespace
 
 int SpinLoops::run(Thread& thread, int signal) {
-  if (auto known = cycles_.extract(thread.id); known && signal == 0) {
-    if (const auto status = follow(thread, known.mapped(), known.mapped())) return *status;
+  if (auto known = spins_.extract(thread.id); known && signal == 0) {
+    if (const auto status = follow(thread, known.mapped().cycle, known.mapped())) return *status;
   }
   const bool may_spin = jobs_.is_server && jobs_.threads.size() > 1 && !thread.preempted;
   for (Duration patience = milliseconds(30);; patience = patience * 5) {
@@ -77,7 +79,7 @@ std::optional<int> SpinLoops::search(Thread& thread) {
       const auto turn = cycle.begin() + canonical_turn(cycle);
       const States rest(cycle.begin(), turn);
       std::rotate(cycle.begin(), turn, cycle.end());
-      return follow(thread, rest, std::move(cycle));
+      return follow(thread, rest, {std::move(cycle), jobs_.now});
     }
     if (wanted >= longest_cycle && std::ranges::count(states, states.front()) == 1) break;
   }
@@ -85,16 +87,30 @@ std::optional<int> SpinLoops::search(Thread& thread) {
 }
 
 // Pauses the thread in the cycle, if it goes through the expected states.
-std::optional<int> SpinLoops::follow(Thread& thread, const States& expected, States cycle) {
+std::optional<int> SpinLoops::follow(Thread& thread, const States& expected, Spin spin) {
   for (const std::uint64_t state : expected) {
     if (const auto status = advance(thread)) return status;
     if (thread.hash_of_registers() != state) return std::nullopt;
   }
   if (jobs_.timers.counts_computing_of(jobs_.ids.virtual_id(thread.process_id)))
     jobs_.report("polls memory beside a timer of processor time, which never expires");
-  cycles_[thread.id] = std::move(cycle);
+  watch_length(thread, spin.since);
+  spins_[thread.id] = std::move(spin);
   thread.polling = pause_at;
   return status_of_interruption;
+}
+
+// Some servers have a thread that polls for all their life, so only a lone thread counts as stuck.
+void SpinLoops::watch_length(const Thread& thread, Instant since) {
+  const Duration limit = jobs_.command.cpu_limit;
+  if (jobs_.now - since <= limit) return;
+  if (!jobs_.preemptions.has_siblings(thread)) {
+    throw Stuck{
+        "computed for " + to_text(limit) + " without waiting" + jobs_.execution.advice(true),
+        false};
+  }
+  jobs_.report("has a thread that polled memory for over " + to_text(limit) +
+               " (config.cpu_limit), which may be an endless loop");
 }
 
 }  // namespace lockstep::sim::supervisor

@@ -26,14 +26,19 @@ class SpinLoops {
 
  private:
   using States = std::vector<std::uint64_t>;  // hashes of the registers after each instruction
+  struct Spin {
+    States cycle;
+    Instant since;
+  };
 
   // Each of these returns the status for run(), or nothing if the thread can go on.
   std::optional<int> advance(Thread& thread);
   std::optional<int> search(Thread& thread);
-  std::optional<int> follow(Thread& thread, const States& expected, States cycle);
+  std::optional<int> follow(Thread& thread, const States& expected, Spin spin);
+  void watch_length(const Thread& thread, Instant since);
 
   Jobs& jobs_;
-  std::map<pid_t, States> cycles_;  // of the threads that are paused in one
+  std::map<pid_t, Spin> spins_;  // of the threads that are paused in a cycle
 };
 
 }  // namespace lockstep::sim::supervisor
