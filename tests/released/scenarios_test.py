@@ -22,12 +22,13 @@ from support import ROOT, Checks, in_parallel, program_from_arguments, stories  
 RELEASES = {"f885ff7": 106, "18bf908": 217, "c045483": 259, "d64806e": 269, "44b99f1": 292}
 # These expected the violation of a built-in protocol that has been fixed since.
 FIXED = {"witnesses_disagree.json"}
-PROSE = ("title", "why", "source")
+# A single run does not depend on these keys.
+UNREAD = ("title", "why", "source", "$schema", "fuzz")
 STRING_OR_COMMENT = re.compile(r'("(?:\\.|[^"\\])*")|//[^\n]*|/\*.*?\*/', re.S)
 
 
 def meaning(path):
-    """A file without its prose, and with the files that it names in place of their names."""
+    """What a run reads of a file, with the files that it names in place of their names."""
     def resolved(value):
         if isinstance(value, dict):
             return {key: resolved(item) for key, item in value.items()}
@@ -39,7 +40,7 @@ def meaning(path):
     if path.suffix != ".json":
         return path.read_bytes().hex()
     document = json.loads(STRING_OR_COMMENT.sub(lambda match: match[1] or "", path.read_text(encoding="utf-8")))
-    return json.dumps(resolved({key: value for key, value in document.items() if key not in (*PROSE, "$schema")}))
+    return json.dumps(resolved({key: value for key, value in document.items() if key not in UNREAD}))
 
 
 def unpack(release, folder):
