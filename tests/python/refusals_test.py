@@ -14,7 +14,7 @@ class Refusals(Project):
         for protocol, config in (("maelstrom", {"bin": "/bin/cat", "workload": "echo"}),
                                  ("programs", {"command": "cat"})):
             self.scenario(protocol=protocol, config=config)
-            self.assertIn("programs cannot be explored", self.lockstep("explore", "s.json", code=65))
+            self.assertRegex(self.lockstep("explore", "s.json", code=65), "(programs|servers) cannot be explored")
             self.assertIn("only in the simulator", self.lockstep("run", "s.json", "--on", "processes", code=65))
 
     def test_a_sweep_has_no_two_columns_of_one_name(self):

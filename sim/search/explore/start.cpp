@@ -95,8 +95,8 @@ void require_copyable_nodes(const Scenario& scenario) {
   const bool is_maelstrom = scenario.protocol == "maelstrom";
   if (!is_maelstrom && !runs_programs(*scenario.format)) return;
   refuse(scenario, "protocol",
-         std::string(is_maelstrom ? "Maelstrom" : "whole") +
-             " programs cannot be explored, because a search cannot copy a process; use 'run' or "
+         std::string(is_maelstrom ? "Maelstrom programs" : "servers") +
+             " cannot be explored, because a search cannot copy a process; use 'run' or "
              "'fuzz'");
 }
 
