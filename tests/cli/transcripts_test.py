@@ -31,7 +31,7 @@ WITHOUT_TRANSCRIPT = {
 MASKS = (
     (r"\d{8}T\d{6}Z", "STAMP"),
     (r"\S*/lockstep(?= )", "lockstep"),
-    (r"\b(in|after) [\d.]+ m?s(?=[,:;]| on |$)", r"\1 TIME"),
+    (r"\bin [\d.]+ m?s(?=[,:;]| on |$)", "in TIME"),
     (r"[\d.e+]+ (runs|simulated seconds|messages)/s", r"N \1/s"),
     (r"bytes: \d+  sha256: \w+", "bytes: N  sha256: HASH"),
     (r"^\d+ runs, .* found.*\n", ""),  # progress
