@@ -59,8 +59,8 @@ def write_files(folder, files):
 
 
 def modules(cases):
-    write_files(cases.folder, {"app/main.py": "from parts.inner import x\nif x: import os; import beside", "app/beside.py": "",
-                               "app/parts/inner.py": "x = 1"})
+    write_files(cases.folder, {"app/main.py": "from parts.inner import x\nif x: import os; import beside",
+                               "app/beside.py": "", "app/parts/inner.py": "x = 1"})
     exits_well(cases, "a Python project", ending([sys.executable, "-S", "app/main.py"]))
     cases.run("a module that was not copied", ending([sys.executable, "-S", "-c", "import app"]), 65, "config.files")
     if not shutil.which("node"):

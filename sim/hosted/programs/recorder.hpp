@@ -18,7 +18,7 @@
 namespace lockstep::hosted {
 class OutputObserver;
 class PhaseObserver;
-}
+}  // namespace lockstep::hosted
 namespace lockstep::sim {
 struct RunState;
 }

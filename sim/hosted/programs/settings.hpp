@@ -56,7 +56,7 @@ struct NodeSettings {
   enum class OnExit : std::uint8_t { judge, restart, stay_down };
 
   Program program;
-  std::vector<Port> ports;  // clients use the first one
+  std::vector<Port> ports;              // clients use the first one
   std::vector<std::string> host_names;  // in lower case
   std::vector<std::string> packages;
   std::string ready;  // a part of a log line; empty: the first port is open

@@ -11,6 +11,7 @@
 
 #include "core/text/one_line.hpp"
 #include "sim/program/results/tables/csv_text.hpp"
+#include "sim/scenario/formats.hpp"
 #include "sim/scenario/protocol_description.hpp"
 
 namespace lockstep::sim {

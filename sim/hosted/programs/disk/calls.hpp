@@ -125,7 +125,7 @@ class FileCalls {
   DiskState& disk_;
   FileTree& tree_;
   SyncQueue& syncs_;
-  std::map<pid_t, WaitingThread> waiting_;  // for a stalled sync
+  std::map<pid_t, WaitingThread> waiting_;                // for a stalled sync
   std::map<pid_t, supervisor::Descriptor> pipe_readers_;  // for the threads that wait for a writer
   bool examines_opens_ = false;  // there may be a named pipe, or a file whose sync has failed
   bool has_watchers_ = false;
