@@ -235,6 +235,12 @@ for line in sys.stdin:
         self.assertIn("duplicate id", first["reasons"][0])
         self.assertEqual(first["digest"], second["digest"])
 
+    def test_earlier_passes_take_one_line_each(self):
+        words = command("-w echo --node-count 1 --time-limit 1 --test-count 3 --no-write", [*NODE, "echo"])
+        lines = subprocess.run(words, capture_output=True, text=True, check=True).stdout.splitlines()
+        self.assertEqual([line.split()[0] for line in lines[:3]], ["verdict:", "verdict:", "Maelstrom"])
+        self.assertEqual(lines[-2], "checked: the workload echo")
+
     def test_a_pass_says_which_races_were_not_tried(self):
         for options, note in [("--preempt 1", "not tried between system calls"),
                               ("--preempt 0", "none was preempted")]:

@@ -70,7 +70,7 @@ void print_statistics(const RunRecord& record) {
              record.wall_seconds);
 }
 
-void print_verdict(const RunRecord& record, const std::string& path) {
+void print_verdict(const RunRecord& record, const std::string& path, bool in_full) {
   const Outcome& outcome = *record.outcome;
   if (!path.empty()) {
     fmt::print("report: {0}/report.html\nlogs: {0}/node-logs\n", path);
@@ -78,7 +78,7 @@ void print_verdict(const RunRecord& record, const std::string& path) {
       fmt::print("to find a smaller failing test: {} shrink {}\n", own_command(),
                  command_argument(path + "/scenario.json"));
   }
-  fmt::print("{}", outcome.checks.judged_line());
+  if (in_full) fmt::print("{}", outcome.checks.judged_line());
   for (const std::string& reason : outcome.reasons) fmt::print("{}\n", reason);
   fmt::print("verdict: {}  digest: {}  seed: {}  steps: {}\n", coloured_verdict(outcome.verdict),
              outcome.digest == 0 ? "none" : digest_text(outcome.digest), record.scenario->seed,
@@ -131,7 +131,7 @@ int test_seed(const TestOptions& options, std::uint64_t seed, bool is_last) {
     fmt::print("{}\n", json_text(summary));
   } else {
     if (in_full) print_statistics(record);
-    print_verdict(record, path);
+    print_verdict(record, path, in_full);
   }
   std::fflush(stdout);
   return exit_code(outcome.verdict);
