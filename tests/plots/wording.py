@@ -116,6 +116,11 @@ def check_filter(checks: Any, scratch: pathlib.Path, program: Any) -> None:
         checks.that(f"Only runs where {said} %" in (scratch / "a.svg").read_text(), "--where in the metadata", answer)
         checks.that(rf"Only runs where {said} \%" in (scratch / "a.tex").read_text(), "--where in LaTeX", answer)
     checks.that("pooled over config.election_timeout" in answer.err, "stderr keeps the keys that --where takes", answer)
+    checks.that("not applied" not in answer.err, "no warning about a filter that was applied", answer)
+    for kind in ("over_time", "roles", "messages", "heat"):
+        (scratch / "spec.json").write_text(json.dumps({"kind": kind, "where": {"verb": "put"}}))
+        answer = call(scratch / "spec.json", RUN, "--out", scratch)
+        checks.that("the filter on verb was not applied" in answer.err, f"{kind} of a run reports its filter", answer)
 
 
 CHECKS = (check_long_labels, check_long_labels_of_runs, check_released_series_names, check_words,

@@ -177,6 +177,9 @@ def main(words):
     made = output.figure(found, drawn, module)
     paths = output.write(made, found, drawn, pathlib.Path(options.out) / (options.name or name),
                          options.format, command_of(options))
+    if found["where"] and not drawn.selection:
+        print(f"lockstep: warning: the filter on {' and '.join(found['where'])} was not applied, because this plot is "
+              "not drawn from a table; remove it, or plot a sweep or a distribution", file=sys.stderr)
     if drawn.pooled:
         print(f"lockstep: pooled over {' and '.join(drawn.pooled)}; --where COLUMN=VALUE picks one value",
               file=sys.stderr)
