@@ -68,8 +68,7 @@ def parser():
     made.add_argument("--sweeps", default=str(ROOT / "results/sweeps/paper"), metavar="FOLDER",
                       help="folder for the sweep tables (default: results/sweeps/paper)")
     made.add_argument("--data", default=str(default_data()), metavar="FOLDER",
-                      help="folder with third-party graph data (default: datasets in the checkout, or "
-                      "../shared/data if only that exists)")
+                      help="folder with third-party graph data (default: datasets in the checkout)")
     made.add_argument("--program", default=str(ROOT / "build/lockstep"), metavar="FILE",
                       help="simulator program to run (default: build/lockstep)")
     made.add_argument("--jobs", type=int, default=2, help="worker processes per sweep (default: 2)")

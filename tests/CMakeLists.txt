@@ -217,7 +217,7 @@ foreach(script agree constant ping platforms reordering storm)
   simulator_test(fabric.${script} default fabric/${script}.py)
 endforeach()
 simulator_test(cli default cli/cli.py)
-simulator_test(cli.transcripts default cli/transcripts_test.py)
+simulator_test(cli.transcripts default cli/transcripts_test.py PACKAGES plot)
 simulator_test(python.answer default python/answer_test.py)
 lockstep_test(demo default RUN cli/demo_test.py $<TARGET_FILE:lockstep>
               BUILDS lockstep lockstep-run lockstep-run-raft lockstep-run-hosted lockstep-fuzz lockstep-engine)

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""The shared agenda on this machine: three members with four groups, a coordinator, and sample people.
-Called by `./lockstep agenda`. It runs until it is interrupted, and nothing of it stays.
+"""Start the shared calendar on this machine, with three members, a coordinator and sample accounts.
+Called by `./lockstep agenda`. It runs until it is interrupted, and then deletes its data.
 
-Exit codes: 0, 64 usage, 70 a program does not do what it should.
+Exit codes: 0 interrupted, 64 usage, 70 a node failed.
 """
 
 import argparse
@@ -25,12 +25,12 @@ def show(site: Site) -> None:
           f"Sign in as {', '.join(PEOPLE)}, with the password {PASSWORD}; or make an account.\n"
           f"CalDAV: http://{site.place}/dav/    The cluster: http://{site.api[1]}/\n"
           f"The members are the processes {members}: kill one, and the agenda goes on.\n"
-          "Ctrl-C ends all of it, and nothing stays.", flush=True)
+          "Ctrl-C stops the nodes and deletes their data.", flush=True)
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="lockstep agenda", description=(__doc__ or "").splitlines()[0])
-    parser.add_argument("--port", type=int, help=f"of the page; {USUAL_PORT}, or any where that is taken")
+    parser.add_argument("--port", type=int, help=f"port of the web page (default: {USUAL_PORT}, or else a free one)")
     try:
         flags = parser.parse_args()
         if not 0 <= (flags.port or 0) < 65536:

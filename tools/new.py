@@ -294,7 +294,8 @@ def make_go(name: str, folder: Path) -> str:
     missing = "" if shutil.which("go") else "\ninstall Go 1.19 or later first, such as Debian's package golang-go"
     return (f"made {folder}, with the protocol in main.go and a GitHub workflow in {WORKFLOW}{missing}\n"
             f"build it: (cd {shlex.quote(str(place))} && go build)\n"
-            f"run it: {COMMAND} run {shlex.quote(str(place / 'first.json'))}")
+            f"run it: {COMMAND} run {shlex.quote(str(place / 'first.json'))}\n"
+            f"fuzz it: {COMMAND} fuzz {shlex.quote(os.path.join(place, name))} --strict")
 
 
 class Parser(argparse.ArgumentParser):
