@@ -20,13 +20,17 @@ from test_records import differences, read_record, write_record
 
 COMMIT_VARIABLE = "_LOCKSTEP_RELEASE"
 SKIPPED = "skipped"
+# The files that cannot change the result of a stage. The full tier compares the manual with the programs.
+PUBLISHED = r".*[.]md|results/(?!golden/).*"
+UNRELATED = {"sanitizers": PUBLISHED, "determinism": f"{PUBLISHED}|tests/.*", "mutants": f"{PUBLISHED}|tests/.*"}
 
 
 def valid_passes() -> set[str]:
-    """A pass counts as long as the checkout differs from its commit only in the records."""
+    """A pass counts while the checkout differs from its commit only in the records and in unrelated files."""
     rows = read_record("release")
-    same = {commit for commit in set(rows.values()) - {SKIPPED} if differences(commit) == []}
-    return {name for name, commit in rows.items() if commit in same}
+    changes = {commit: differences(commit) for commit in set(rows.values()) - {SKIPPED}}
+    return {name for name, commit in rows.items() if (files := changes.get(commit)) is not None and
+            all(re.fullmatch(UNRELATED.get(name.partition("/")[0], ""), file) for file in files)}
 
 
 def skipped_tests(stage: str) -> list[str]:

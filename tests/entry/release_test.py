@@ -85,6 +85,17 @@ class Release(unittest.TestCase):
         self.commit()
         self.expect("full", 0, "a a.b c")
 
+    def test_a_change_repeats_only_the_stages_that_it_can_affect(self):
+        stages, tier = "full sanitizers determinism mutants pip", "a a.b c pip"
+        everything = f"{tier} sanitizers determinism bug1 bug2"
+        self.expect(stages, 0, everything)
+        for name, calls in (("docs/page.md", tier), ("results/mutants.json", tier), ("docs/examples/a.py", everything),
+                            ("tests/a_test.py", f"{tier} sanitizers"), ("results/golden/a.txt", everything),
+                            ("core/tests/a.md.cpp", everything)):
+            self.write(name, "")
+            self.commit()
+            self.expect(stages, 0, calls)
+
     def test_a_killed_run_resumes(self):
         self.write("build/a.b", "exec sleep 3600")
         with self.start("full") as process:
