@@ -28,9 +28,11 @@ readonly threaded='net_driver|net_http|net_storage|net_transport|node_config|nod
 
 # sanitized FOLDER TARGET SANITIZERS
 sanitized() {
+  take_lock
   build "$root/$1" "$2" -DCMAKE_BUILD_TYPE=Sanitized -DCMAKE_CXX_COMPILER=g++ \
     -DPython3_FIND_STRATEGY=LOCATION \
     "-DCMAKE_CXX_FLAGS=-fsanitize=$3"
+  release_lock
 }
 
 # tests FOLDER PATTERN [CTEST-OPTION…]
@@ -49,8 +51,6 @@ tests() {
 take_lock
 install_packages build
 install_packages agenda
-sanitized build-asan sanitized address,undefined
-sanitized build-tsan sanitized_threads thread
 release_lock
 
 status=0
@@ -65,9 +65,12 @@ export TSAN_OPTIONS=halt_on_error=1:second_deadlock_stack=1:log_path=$reports
 fixed_addresses=()
 if setarch "$(uname -m)" -R true 2>/dev/null; then fixed_addresses=(setarch "$(uname -m)" -R); fi
 
+# Each build takes long, so its results come before the next build.
+sanitized build-asan sanitized address,undefined
 LOCKSTEP_FUZZ_FRAMES=$texts tests build-asan "$alone"
 LOCKSTEP_FUZZ_FRAMES=$frames tests build-asan "$fuzzed" --timeout 7200
 LOCKSTEP_FUZZ_FILES=${LOCKSTEP_FUZZ_FILES:-100} tests build-asan "$from_outside|$hosted|$simulated"
+sanitized build-tsan sanitized_threads thread
 tests build-tsan "$threaded|fabric[.]ping"
 tests build-tsan "$from_outside|$hosted"
 
