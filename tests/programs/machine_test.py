@@ -110,14 +110,19 @@ class Cases:
 
     def endless_loops(self):
         """The shell is a second process, which could end the loop through shared memory."""
-        def loop(start):
-            return self.run(command=["sh", "-c", '"$@"; true', "sh", *python(f"{start}\nwhile True: pass")],
+        def loop(start, body="pass"):
+            return self.run(command=["sh", "-c", '"$@"; true', "sh", *python(f"{start}\nwhile True: {body}")],
                             cpu_limit="1 s", duration="3 s")[0]
         alone = loop("")
         self.checks.that(alone.code == 1 and "server stuck" in alone.out, "a lone thread in a loop is stuck", alone)
         one_of_two = loop("import _thread; _thread.start_new_thread(time.sleep, (99,))")
         self.checks.that(one_of_two.code == 0 and "which may be an endless loop" in one_of_two.out,
                          "one thread of several may poll, but the verdict says so", one_of_two.out)
+        ticker = "import _thread; _thread.start_new_thread(lambda: [time.sleep(0.2) for _ in range(99)], ())"
+        for start, body in ((ticker, "pass"), (ticker, "time.time()"), ("", "time.time()"), ("", "time.sleep(0.1)")):
+            answer = loop(start, body)
+            self.checks.equal((answer.code, "which may be an endless loop" in answer.out), (0, "sleep" not in body),
+                              f"a loop of {body} is reported unless it waits", answer.out)
 
 
 def main():

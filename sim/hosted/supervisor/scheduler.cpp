@@ -259,7 +259,18 @@ void Scheduler::pause(Thread& thread) {
   thread.polling = 0;
   thread.pause = std::clamp(thread.pause * 2, shortest_pause, longest_pause);
   thread.use_cpu(thread.pause);
+  if (jobs_.is_server && thread.pause == longest_pause) count_polling(thread);
   suspend(thread, Wait::pause, jobs_.now + thread.pause);
+}
+
+// A server may poll on purpose, so it is not stuck. The periods add up, because an endless loop may
+// wait now and then, as Python's does for the interpreter's lock.
+void Scheduler::count_polling(const Thread& thread) {
+  Duration& polled = polled_[thread.id];
+  polled = polled + thread.pause;
+  if (polled <= jobs_.command.cpu_limit) return;
+  jobs_.report("has a thread that polled for over " + to_text(jobs_.command.cpu_limit) +
+               " (config.cpu_limit), which may be an endless loop");
 }
 
 // Detects an endless loop that makes system calls.

@@ -2,6 +2,7 @@
 #pragma once
 #ifdef __x86_64__
 
+#include <map>
 #include <optional>
 #include <string_view>
 
@@ -29,11 +30,13 @@ class Scheduler {
   void handle_call(Thread& thread);
   void complete_passed_call(Thread& thread);
   void pause(Thread& thread);
+  void count_polling(const Thread& thread);
   void check_responsive(Instant now);
 
   Jobs& jobs_;
   Random schedule_;
   std::optional<Instant> unresponsive_since_;
+  std::map<pid_t, Duration> polled_;  // the time that each thread has spent in the longest pauses
   bool preempts_after_call_ = false;
 };
 

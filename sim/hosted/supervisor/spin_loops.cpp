@@ -103,14 +103,9 @@ std::optional<int> SpinLoops::follow(Thread& thread, const States& expected, Spi
 // Some servers have a thread that polls for all their life, so only a lone thread counts as stuck.
 void SpinLoops::watch_length(const Thread& thread, Instant since) {
   const Duration limit = jobs_.command.cpu_limit;
-  if (jobs_.now - since <= limit) return;
-  if (!jobs_.preemptions.has_siblings(thread)) {
-    throw Stuck{
-        "computed for " + to_text(limit) + " without waiting" + jobs_.execution.advice(true),
-        false};
-  }
-  jobs_.report("has a thread that polled memory for over " + to_text(limit) +
-               " (config.cpu_limit), which may be an endless loop");
+  if (jobs_.now - since <= limit || jobs_.preemptions.has_siblings(thread)) return;
+  throw Stuck{"computed for " + to_text(limit) + " without waiting" + jobs_.execution.advice(true),
+              false};
 }
 
 }  // namespace lockstep::sim::supervisor
