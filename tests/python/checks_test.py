@@ -65,8 +65,20 @@ def rule5(cluster): return False
 """)
         self.assertEqual(set(self.violated()), {"rule", *(f"rule{number}" for number in range(6))})
 
+    def test_a_check_may_leave_its_assertions_to_a_helper(self):
+        self.protocol(NODE + """
+def holds(node): assert node.id < 0
+@invariant
+def rule(cluster):
+    all(holds(node) for node in cluster)
+""")
+        self.assertEqual(set(self.violated()), {"rule"})
+
     def test_checks_that_cannot_run_are_refused(self):
         for source, error in (("@invariant\ndef f(cluster): yield False", "would never run"),
+                              ("@invariant\ndef f(cluster):\n  len(cluster) == 0", "ignores the result of 'len("),
+                              ("@eventually\ndef f(c):\n  if not c: return True\n  all(not n for n in c)", "ignores"),
+                              ("@at_end\ndef f(c):\n  for n in c:\n    n.id < 0 and n.id", "ignores the result"),
                               ("@eventually\nasync " + FAILS, "would never run"),
                               ("class Lazy(Node):\n  async def start(self): pass", "would never run"),
                               (("@invariant\n" + FAILS) * 2, "hidden by a later definition"),

@@ -7,6 +7,8 @@ import sys
 import traceback
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple, TypeVar
 
+from .forgotten_return import require_used_condition
+
 if TYPE_CHECKING:
     from ..checks import ReadyMadeCheck
 
@@ -39,6 +41,8 @@ def mark(function: _F, purpose: str) -> _F:
     if not hasattr(function, "__code__"):
         raise TypeError(f"write @{purpose} without arguments, directly above a def")
     require_plain_function(function, "@" + purpose)
+    if purpose in RULES:
+        require_used_condition(function.__code__, "@" + purpose)
     if purpose in CHECKS:
         if decorated is None:
             raise RuntimeError(f"the @{purpose} '{function.__name__}' is defined after the protocol was loaded; "
