@@ -17,6 +17,7 @@ std::string causal_chain(const Scenario& scenario, const Recording& recording,
   if (!moments.empty()) return moments;
   return diagnosis::chain_text(trace, explained.front()) +
          diagnosis::lost_messages_text(trace, explained.front()) +
+         diagnosis::notices_text(trace, explained.front()) +
          diagnosis::states_text(trace, explained.front());
 }
 

@@ -9,6 +9,7 @@
 #include <set>
 #include <string_view>
 #include <tuple>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -19,7 +20,7 @@
 namespace lockstep::sim::diagnosis {
 namespace {
 
-constexpr std::size_t most_lost_messages = 6, most_states = 7, state_width = 110;
+constexpr std::size_t most_lost_messages = 6, most_notices = 6, most_states = 7, state_width = 110;
 
 struct SentMessage {
   const TracedStep* step = nullptr;
@@ -135,6 +136,31 @@ std::string states_text(const TraceIndex& trace, const ExplainedViolation& found
       return result + fmt::format("  and {} more nodes\n", steps.size() - most_states);
     const std::string state = is_long ? telling_fields(step->state, steps, message) : step->state;
     result += fmt::format("  {} {}\n", display_name(node), fitted(state, state_width));
+  }
+  return result;
+}
+
+std::string notices_text(const TraceIndex& trace, const ExplainedViolation& found) {
+  const Violation& violation = found.violation;
+  if (!violation.notices || !violation.notices->empty() || !trace.complete) return {};
+  constexpr std::string_view start = "notify ";
+  std::vector<std::pair<const TracedStep*, std::string_view>> notices;
+  for (const LinkedStep& step : trace.steps) {
+    if (step.traced.number > found.last_step) break;
+    for (const std::string_view effect : step.traced.effects) {
+      if (effect.starts_with(start))
+        notices.emplace_back(&step.traced, effect.substr(start.size()));
+    }
+  }
+  if (notices.empty()) return {};
+  const std::size_t first = notices.size() - std::min(notices.size(), most_notices);
+  std::string result = first == 0 ? "notices before the check:\n"
+                                  : fmt::format("the last {} of {} notices before the check:\n",
+                                                most_notices, notices.size());
+  for (std::size_t i = first; i < notices.size(); ++i) {
+    const auto [step, text] = notices[i];
+    result += fmt::format("{:>8.3f} s    {} {}\n", step->at.since_start().seconds(),
+                          display_name(step->node), fitted(text, state_width));
   }
   return result;
 }

@@ -17,4 +17,8 @@ namespace lockstep::sim::diagnosis {
 // between nodes. Empty if the check names notices, or if the trace has a gap.
 [[nodiscard]] std::string states_text(const TraceIndex& trace, const ExplainedViolation& found);
 
+// The latest notices before an author's check failed, since it may read those instead of states.
+// Empty in the same cases.
+[[nodiscard]] std::string notices_text(const TraceIndex& trace, const ExplainedViolation& found);
+
 }  // namespace lockstep::sim::diagnosis

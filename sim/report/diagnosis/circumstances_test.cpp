@@ -49,6 +49,22 @@ TEST_CASE("the states are those of the running nodes at the check") {
   CHECK(states_text(TraceIndex(lines, 5), failed_check(3)).empty());
 }
 
+TEST_CASE("the latest notices up to the check are listed") {
+  std::vector<TraceLine> lines;
+  for (std::uint64_t number = 1; number <= 8; ++number) {
+    TracedStep step = step_with(number, 2, "");
+    step.effects = {"send n1 hello", "notify got{n=" + std::to_string(number) + "}"};
+    lines.emplace_back(std::move(step));
+  }
+  const TraceIndex trace(lines, 8);
+  CHECK(notices_text(trace, failed_check(1)) ==
+        "notices before the check:\n   0.000 s    n2 got{n=1}\n");
+  const std::string many = notices_text(trace, failed_check(7));
+  CHECK(many.starts_with("the last 6 of 7 notices before the check:\n   0.000 s    n2 got{n=2}\n"));
+  CHECK(many.ends_with("got{n=7}\n"));
+  CHECK(notices_text(TraceIndex(lines, 9), failed_check(7)).empty());
+}
+
 TEST_CASE("a long state keeps the fields that the violation mentions or that differ") {
   const std::string same = " log=" + std::string(200, 'x') + " term=7";
   const std::vector<TraceLine> lines{step_with(1, 1, "vote=1" + same),
