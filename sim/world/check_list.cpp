@@ -4,13 +4,27 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
+#include <cstddef>
 #include <nlohmann/json.hpp>
 #include <tuple>
 #include <utility>
 
 #include "core/text/one_line.hpp"
+#include "sim/check/judging/evidence.hpp"
 
 namespace lockstep::sim {
+
+// A sum keeps the gap of the run that came closest to a check. That no operation succeeded in one
+// run says nothing about the others.
+static std::ptrdiff_t distance_from_check(const CheckList::Entry& entry) {
+  using Gap = judging::EvidenceGap;
+  static const std::array remedies{
+      Gap{Gap::Kind::no_success}.remedy(), Gap{Gap::Kind::no_read}.remedy(),
+      Gap{Gap::Kind::no_write}.remedy(), Gap{Gap::Kind::no_read, Instant()}.remedy(),
+      Gap{Gap::Kind::no_write, Instant()}.remedy()};
+  return remedies.end() - std::ranges::find(remedies, entry.remedy);
+}
 
 std::string not_checked_text(const std::vector<std::string>& names, const std::string& reason,
                              const std::string& remedy) {
@@ -36,7 +50,9 @@ void CheckList::waived(const std::string& name, std::string key) {
 }
 
 CheckList& CheckList::operator+=(const CheckList& more) {
-  const auto rank = [](const Entry& one) { return std::tie(one.waived, one.reason, one.remedy); };
+  const auto rank = [](const Entry& one) {
+    return std::make_tuple(one.waived, distance_from_check(one), std::tie(one.reason, one.remedy));
+  };
   for (const auto& [name, added] : more.entries_) {
     Entry& entry = entries_[name];
     const std::uint64_t judged_runs = entry.judged + added.judged;

@@ -30,10 +30,11 @@ void judge_recovery(const Expect& expect, const Recovery& recovery, Instant now,
          nobody, now});
   } else if (!recovery.recovered) {
     outcome.verdict = RunVerdict::undecided;
-    outcome.reasons.push_back("the run ends " + to_text(waited) +
+    const std::string cause = "the run ends " + to_text(waited) +
                               " after the last fault, before the recovery deadline (" +
-                              to_text(bound) + "); make it longer");
-    outcome.checks.skipped("recovery", "the run ends before the deadline", "make it longer");
+                              to_text(bound) + ")";
+    outcome.reasons.push_back(cause + "; make it longer");
+    outcome.checks.skipped("recovery", cause, "make it longer");
   }
 }
 

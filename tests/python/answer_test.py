@@ -8,6 +8,18 @@ import unittest
 from project import PRELUDE, ROOT, Project
 
 FIRST_FINDING = ("--seeds", "1..1000", "--stop-at", "1", "--shrink-seconds", "600")
+DEAF = """
+from lockstep import Machine, on_request
+from lockstep.services import Done, Found, Get, Put, Register
+
+class Deaf(Machine):
+    service = Register(Get, Put)
+
+    @on_request
+    def operation(self, request: Get | Put):
+        if isinstance(request, KIND):
+            self.reply(self.request_id, REPLY)
+"""
 TWO_RULES = PRELUDE + """
 class Sample(Machine):
     def start(self):
@@ -72,11 +84,37 @@ class Answer(Project):
         output = self.lockstep(*store)
         self.assertIn("not checked: liveness (the protocol promises none)", output)
         self.assertNotIn("warning", output)
-        self.assertIn("recovery was not checked", self.lockstep(*store, "--strict", code=2))
+        self.assertIn("promises no liveness, so recovery was not", self.lockstep(*store, "--strict", code=2))
+        self.assertIn("not checked: recovery (--ignore)", self.lockstep(*store, "--strict", "--ignore", "recovery"))
+
+    def test_a_byzantine_protocol_may_promise_no_progress(self):
+        source = (ROOT / "docs/examples/signed_echo.py").read_text()
+        self.write("echo.py", source.replace('Byzantine(round=["round"]', 'Byzantine(progress="none", round=["round"]'))
+        output = self.lockstep("fuzz", "echo.py", "--seeds", "1..10", "--strict")
+        self.assertIn("not checked: recovery (the Byzantine declaration promises no progress)", output)
+        self.assertNotIn("warning", output)
+
+    def test_a_protocol_without_checks_says_so(self):
+        self.write("two.py", TWO_RULES.partition("@invariant")[0])
+        self.assertIn("checked: nothing", self.lockstep("fuzz", "two.py", "--seeds", "1..3"))
+        self.simulate(protocol="two.py")
+        self.assertIn("checked: nothing", self.lockstep("run", "s.json", "--fabric", "loop"))
+
+    def test_a_service_that_ignores_reads_or_writes_does_not_pass(self):
+        for answered, reply, missing in (("Put", "Done()", "read"), ("Get", "Found(None)", "write")):
+            self.write("deaf.py", DEAF.replace("KIND", answered).replace("REPLY", reply))
+            output = self.lockstep("fuzz", "deaf.py", "--seeds", "1..40", code=2)
+            self.assertIn(f"no {missing} succeeded, so linearizability was not checked; check that the nodes", output)
+            only = json.dumps({answered.lower(): 1})
+            self.assertIn(f"add a workload with {missing}s",
+                          self.lockstep("fuzz", "deaf.py", "--seeds", "1..40", "--set", f"workload.mix={only}"))
 
     def test_a_gap_is_reported_once(self):
         output = self.simulate(protocol=str(ROOT / "docs/examples/paxos.py"), code=2)
         self.assertEqual(output.count("had no notice 'decided'"), 1, output)
+        output = self.simulate(protocol="raft", duration="1 s", faults=[{"at": "900 ms", "crash": "all"}],
+                               expect={"recovers_within": "2 s"}, code=2)
+        self.assertEqual(output.count("make it longer"), 1, output)
 
     def test_inventories_need_verbose(self):
         paxos = ("fuzz", str(ROOT / "docs/examples/paxos.py"), "--seeds", "1..200")

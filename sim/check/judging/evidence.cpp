@@ -182,6 +182,10 @@ std::string EvidenceGap::reason() const {
 }
 
 std::string EvidenceGap::remedy() const {
+  if (first_attempt && (kind == Kind::no_read || kind == Kind::no_write)) {
+    return std::string("check that the nodes reply to ") +
+           (kind == Kind::no_read ? "reads" : "writes") + ", or make the faults milder";
+  }
   switch (kind) {
     case Kind::no_success:
       return "add a workload, check that the nodes reply, or make the run longer or its faults "

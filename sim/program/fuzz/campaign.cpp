@@ -92,7 +92,7 @@ std::string perform(const CampaignPlan& plan, const std::string& task) {
   std::string name = "stored", text = task.substr(1);
   bool is_observed = task.starts_with('-');  // a stored run, but not a stored finding
   std::optional<guided::Recipe> at_crash_point;
-  std::optional<std::string> difference;     // set if this worker also does the second run
+  std::optional<std::string> difference;  // set if this worker also does the second run
   if (text.starts_with('[')) {
     const guided::Recipe recipe = guided::decode_recipe(Json::parse(text));
     if (plan.dies == recipe.seed) std::abort();
@@ -313,6 +313,7 @@ class Campaign {
                                "declaration, or try more seeds");
       }
     }
+    explain_undeclared_recovery(protocol.format, result_.checks);
   }
 
   [[nodiscard]] double seconds_since_start() const {

@@ -106,4 +106,18 @@ std::string NeverSeen::text(const Protocol& protocol) const {
   return lines;
 }
 
+void explain_undeclared_recovery(const ProtocolFormat& format, CheckList& checks) {
+  const auto entry = checks.entries().find("recovery");
+  if (!format.definition || !format.liveness_rules.empty() || entry == checks.entries().end() ||
+      entry->second.judged > 0 || entry->second.waived)
+    return;
+  if (format.byzantine && format.byzantine->progress == byzantine::Progress::none &&
+      !format.has_clients) {
+    checks.waived("recovery", "the Byzantine declaration promises no progress");
+  } else if (!format.definition->description().fuzzing.recovers_within) {
+    checks.skipped("recovery", no_liveness_promise,
+                   "set recovers_within in its fuzzer settings, or pass --ignore recovery");
+  }
+}
+
 }  // namespace lockstep::sim

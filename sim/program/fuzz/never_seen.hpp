@@ -29,4 +29,9 @@ class NeverSeen {
   std::set<std::string> seen_;  // "timers retry"
 };
 
+inline constexpr const char* no_liveness_promise = "the protocol promises no liveness";
+
+// If no run judged `recovery` because a user's protocol promises none, the list then says so.
+void explain_undeclared_recovery(const ProtocolFormat& format, CheckList& checks);
+
 }  // namespace lockstep::sim

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "sim/check/judging/evidence.hpp"
+#include "sim/program/common/repeated_reason.hpp"
 #include "sim/program/fuzz/corpus.hpp"
 #include "sim/program/fuzz/crash_points.hpp"
 #include "sim/program/fuzz/fault_effects.hpp"
@@ -18,32 +20,43 @@
 
 namespace lockstep::sim {
 
-// Empty unless the campaign was to check a service against a weak model, and no run could.
+// Whether reads, or writes, were tried and none succeeded.
+static bool is_unanswered(const CheckList::Entry& entry) {
+  using Gap = judging::EvidenceGap;
+  return entry.remedy == Gap{Gap::Kind::no_read, Instant()}.remedy() ||
+         entry.remedy == Gap{Gap::Kind::no_write, Instant()}.remedy();
+}
+
+// Empty unless the campaign was to check a service against a model, and no run could. Nobody has to
+// ask for linearizability, so a workload without reads or without writes only causes a warning.
 static std::string unchecked_model(const CampaignPlan& plan, const CheckList& checks) {
   const ProtocolFormat& format = protocol_named(plan.protocol).format;
   const hosted::Service* const service = hosted::service_of(format);
   if (service == nullptr) return {};
   for (const auto& [rule, entry] : checks.entries()) {
     const auto model = std::ranges::find(service->models, rule, &hosted::ConsistencyModel::rule);
-    if (model != service->models.end() && !model->is_linearizable() && entry.judged == 0 &&
-        !entry.waived && std::ranges::count(format.liveness_rules, rule) == 0)
-      return "no run could check " + rule;
+    if (model == service->models.end() || entry.judged > 0 || entry.waived ||
+        std::ranges::count(format.liveness_rules, rule) > 0)
+      continue;
+    if (!model->is_linearizable() || is_unanswered(entry)) return "no run could check " + rule;
   }
   return {};
 }
 
-// A protocol that promises no progress has made no mistake that deserves a warning.
 static std::string checks_text(const CampaignPlan& plan, const CampaignResult& result) {
-  const ProtocolFormat& format = protocol_named(plan.protocol).format;
-  const auto recovery = result.checks.entries().find("recovery");
-  const bool is_undeclared = format.definition && format.liveness_rules.empty() &&
-                             !format.definition->description().fuzzing.recovers_within;
-  if (!is_undeclared || result.strict || recovery == result.checks.entries().end() ||
-      recovery->second.judged > 0 || recovery->second.waived)
-    return result.checks.text(!plan.programs.empty());
-  CheckList declared = result.checks;
-  declared.remove("recovery");
-  return declared.text(false) + "not checked: liveness (the protocol promises none)\n";
+  CheckList shown = result.checks;
+  if (shown.entries().empty() && result.runs > 0 && result.findings == 0)
+    return "checked: nothing; the protocol declares no checks\n";
+  if (!plan.base && plan.settings.overrides.empty()) {
+    for (const std::string& rule : plan.settings.ignored) shown.waived(rule, "--ignore");
+  }
+  // A protocol that promises no progress has made no mistake that deserves a warning.
+  const auto recovery = shown.entries().find("recovery");
+  if (result.strict || recovery == shown.entries().end() ||
+      recovery->second.reason != no_liveness_promise)
+    return shown.text(!plan.programs.empty());
+  shown.remove("recovery");
+  return shown.text(false) + "not checked: liveness (the protocol promises none)\n";
 }
 
 std::string why_undecided(const CampaignPlan& plan, const CampaignResult& result) {
@@ -142,9 +155,9 @@ std::string CampaignSummary::text(bool verbose) const {
                        *result.first_undecided, result.undecided_text);
   }
   const double wall = result.wall_seconds;
-  out += fmt::format("{}: {} runs in {:.1f} s, {}, {:.0f} messages/s; {} run twice", plan.protocol,
-                     result.runs, wall, speed_text(plan, result), result.messages / wall,
-                     result.twice);
+  out += fmt::format("{}: {} run{} in {:.1f} s, {}, {:.0f} messages/s; {} run twice", plan.protocol,
+                     result.runs, result.runs == 1 ? "" : "s", wall, speed_text(plan, result),
+                     result.messages / wall, result.twice);
   if (!plan.programs.empty() && result.twice > 0)
     out += fmt::format(", and {} of them repeated exactly", result.twice - result.differed);
   out += "\n";
@@ -160,7 +173,9 @@ std::string CampaignSummary::text(bool verbose) const {
   if (result.findings == 0 && plan.programs.empty())
     out += result.never_seen.text(protocol_named(plan.protocol));
   out += "judged: " + result.judged.text() + "\n" + checks_text(plan, result);
-  if (const std::string why = why_undecided(plan, result); !why.empty()) out += why + "\n";
+  const std::string why = why_undecided(plan, result);
+  if (!why.empty() && !is_repeated_by_warning(why, result.checks.warnings(false)))
+    out += why + "\n";
   return out + fmt::format("verdict: {}  seeds: {}..{}  undecided: {}  findings: {}{}\n",
                            campaign_verdict(plan, result), plan.first,
                            result.last_seed.value_or(plan.first), result.undecided, result.findings,

@@ -14,6 +14,7 @@
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/flag_order.hpp"
 #include "sim/program/common/interrupts.hpp"
+#include "sim/program/common/repeated_reason.hpp"
 #include "sim/program/common/terminal.hpp"
 #include "sim/program/results/judged_file.hpp"
 #include "sim/program/results/program_logs.hpp"
@@ -179,16 +180,6 @@ void print_timeline(const Scenario& scenario, const Recording& recording, const 
   if (!chain.empty()) fmt::print("{}\n", chain);
 }
 
-// Whether a warning says the same as "REASON; REMEDY", and also names the checks.
-bool is_repeated_by_warning(const std::string& reason, const std::vector<std::string>& reasons) {
-  const std::size_t remedy = reason.find("; ");
-  return remedy != std::string::npos &&
-         std::any_of(reasons.begin(), reasons.end(), [&](const std::string& other) {
-           return other.starts_with("warning: " + reason.substr(0, remedy) + ", so ") &&
-                  other.ends_with(reason.substr(remedy));
-         });
-}
-
 void print_verdict(const RunFlags& flags, const RunRecord& record, bool differs) {
   const Scenario& scenario = *record.scenario;
   const Outcome& outcome = *record.outcome;
@@ -241,6 +232,8 @@ void print_story(const RunFlags& flags, const RunRecord& record, const std::stri
   print_timeline(*record.scenario, *record.recording, *record.outcome);
   fmt::print("judged: {}\n", evidence_of(*record.outcome).text());
   fmt::print("{}", record.outcome->checks.judged_line());
+  if (record.outcome->checks.entries().empty())
+    fmt::print("checked: nothing; the protocol and the scenario declare no checks\n");
   fmt::print("{}", bottleneck_line(*record.scenario, *record.outcome));
   if (!path.empty()) fmt::print("report: {}/report.html\n", path);
   if (!record.recording->complete()) {

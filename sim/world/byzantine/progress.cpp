@@ -37,9 +37,9 @@ void ProgressCheck::finish(sim::Outcome& outcome) {
   const std::string lack = missing();
   if (lack.empty() || world_.now() >= deadline()) return conclude(lack);
   outcome.verdict = sim::RunVerdict::undecided;
-  outcome.checks.skipped("progress", "the run ends before the deadline", "make it longer");
-  outcome.reasons.push_back("the run ends before the deadline for progress, " +
-                            to_text(deadline()) + "; make the duration longer");
+  const std::string cause = "the run ends before the deadline for progress, " + to_text(deadline());
+  outcome.checks.skipped("progress", cause, "make the duration longer");
+  outcome.reasons.push_back(cause + "; make the duration longer");
 }
 
 Instant ProgressCheck::calm_since() const {

@@ -48,7 +48,7 @@ def broken(column: pd.Series, wanted: Sequence[str], place: object) -> Numbers:
     for rule in wanted:
         if rule not in seen and rule not in (known := of_schema() | CLAIMS):
             raise BadSpec(f"{place}: broke: no rule is called '{rule}'{meant(rule, sorted(seen | known))}; name one "
-                          f"in docs/protocols; these runs broke {', '.join(sorted(seen)) or 'none'}")
+                          f"of the protocol's invariants; these runs broke {', '.join(sorted(seen)) or 'none'}")
     hit = [bool(rules & set(wanted) if wanted else rules) for rules in found]
     marks: Numbers = np.array([*hit, False], dtype=float)[codes]  # the code of an empty cell is -1
     return marks
