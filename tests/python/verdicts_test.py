@@ -33,7 +33,7 @@ class Evidence(Project):
 
     def test_a_misnamed_decision_never_passes(self):
         self.write("p.py", ECHO.replace("Decided", "Delivered"))
-        self.assertIn("agreement was not checked", self.simulate(**TWINS, code=2))
+        self.assertIn("agreement, integrity, validity were not checked", self.simulate(**TWINS, code=2))
         self.assertIn("undecided: no honest node decided", self.lockstep("sweep", "s.json", "--quiet", code=2))
         status = json.loads(self.lockstep("sweep", "s.json", "--status", "--json", code=2))
         self.assertEqual((status["verdict"], status["judged"]["decisions"]), ("undecided", 0))
