@@ -30,8 +30,9 @@ def _dropped_condition(code: types.CodeType) -> str:
         return ""
     nodes = list(ast.walk(function))
     has_verdict = any(isinstance(node, (ast.Assert, ast.Raise, ast.Return)) for node in nodes)
-    return next((ast.unparse(node) for node in (function.body[-1:] if has_verdict else nodes)
-                 if isinstance(node, ast.Expr) and _is_condition(node.value)), "")
+    if has_verdict:
+        nodes = [function.body[-1]]
+    return next((ast.unparse(node) for node in nodes if isinstance(node, ast.Expr) and _is_condition(node.value)), "")
 
 
 def require_used_condition(code: types.CodeType, role: str) -> None:
