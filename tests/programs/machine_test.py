@@ -7,6 +7,7 @@ machine_test.py PROGRAM
 import json
 import os
 import pathlib
+import subprocess
 import sys
 import tempfile
 import textwrap
@@ -52,8 +53,11 @@ class Cases:
             except ProcessLookupError:
                 print("alone")
         """))
-        # Some containers refuse user namespaces, and root then stays root.
-        user = "True" if os.getuid() == 0 and os.system("unshare --user true 2>/dev/null") != 0 else "lockstep"
+        # Some containers refuse user namespaces, and root then stays root. The kernel also refuses them to a process
+        # with several threads, and the thread sanitizer starts a thread in every child.
+        is_refused = os.system("unshare --user true 2>/dev/null") != 0 or \
+            "libtsan" in subprocess.run(["ldd", sys.argv[1]], capture_output=True, text=True).stdout
+        user = "True" if os.getuid() == 0 and is_refused else "lockstep"
         self.checks.equal(lines, ["n1 6.1.0 10.0.0.1", "4 8 8388608", "4096 0::/", "[False, False, False]",
                                   "False UTC 0o22", f"True {user}", "alone"], "the machine is invented", answer)
 

@@ -7,11 +7,21 @@
 
 #include "sim/hosted/supervisor/launch.hpp"
 
+// The thread sanitizer runs handlers later, on a copy of the registers, so a wait would never end.
+// It does not intercept this other name of sigaction() in glibc.
+#ifdef __SANITIZE_THREAD__
+extern "C" int set_signal_action(int, const struct sigaction*,
+                                 struct sigaction*) __asm__("__sigaction");
+#else
+static constexpr auto set_signal_action = sigaction;
+#endif
+
 namespace lockstep::sim::supervisor {
 namespace {
 
 // The kernel is about to restart the interrupted call. If that waits for a tracee, add WNOHANG.
-void end_wait_for_tracee(int, siginfo_t*, [[maybe_unused]] void* context) {
+[[gnu::no_sanitize("thread")]] void end_wait_for_tracee(int, siginfo_t*,
+                                                        [[maybe_unused]] void* context) {
 #ifdef __x86_64__
   greg_t* const registers = static_cast<ucontext_t*>(context)->uc_mcontext.gregs;
   const auto* const code = reinterpret_cast<const unsigned char*>(registers[REG_RIP]);
@@ -44,7 +54,7 @@ Host::Host() {
   struct sigaction action {};
   action.sa_sigaction = end_wait_for_tracee;
   action.sa_flags = SA_SIGINFO | SA_RESTART;
-  sigaction(SIGRTMIN, &action, &previous_action_);
+  set_signal_action(SIGRTMIN, &action, &previous_action_);
 
   // If the host refuses this, runs are slower but give the same results.
   if (sched_getaffinity(0, sizeof allowed_, &allowed_) != 0) return;
@@ -56,7 +66,7 @@ Host::Host() {
 Host::~Host() {
   sched_setaffinity(0, sizeof allowed_, &allowed_);
   timer_delete(timer_);
-  sigaction(SIGRTMIN, &previous_action_, nullptr);
+  set_signal_action(SIGRTMIN, &previous_action_, nullptr);
 }
 
 Host::Ticking::Ticking(const Host& host) {
