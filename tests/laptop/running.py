@@ -53,7 +53,9 @@ class Running:
 
     @property
     def output(self):
-        return pathlib.Path(self.log.name).read_text(encoding="utf-8")
+        """The complete lines so far. With PYTHONUNBUFFERED, print() writes a line and its end separately."""
+        written = pathlib.Path(self.log.name).read_bytes()
+        return written[:written.rfind(b"\n") + 1].decode()
 
     def wait_for(self, text):
         until(f"it prints {text}", lambda: self.process.poll() is not None or text in self.output)
