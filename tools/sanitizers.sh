@@ -19,6 +19,8 @@ source "$root/tools/setup.sh"
 
 readonly frames=${LOCKSTEP_FUZZ_FRAMES:-1000000}
 readonly texts=${LOCKSTEP_FUZZ_TEXTS:-20000}
+readonly files=${LOCKSTEP_FUZZ_FILES:-100}
+unset "${!LOCKSTEP_FUZZ_@}"  # a node refuses to start with an unknown LOCKSTEP_ variable
 readonly from_outside='ctl|node|node[.](addresses|abuse|limits|http|groups|journal|leases|leases.sharded|watches|watches.sharded|backup|reshape|downloads|health|messages|slow_link)|agenda[.](api|caldav|failover|occurrences)'
 readonly hosted='explore|author[.]signatures|serve[.]http|serve[.]python|programs[.](run|clients|disk|network|kernel|machine|durability|start_up|projects)'
 readonly simulated='campaigns|setups|verdicts|explore[.]cycles|programs[.]released|released[.]commands|fuzz[.](programs|damaged_values)|maelstrom[.]supervisor|python[.](consistency|guided|limits|service|shared_state)'
@@ -69,7 +71,8 @@ if setarch "$(uname -m)" -R true 2>/dev/null; then fixed_addresses=(setarch "$(u
 sanitized build-asan sanitized address,undefined
 LOCKSTEP_FUZZ_FRAMES=$texts tests build-asan "$alone"
 LOCKSTEP_FUZZ_FRAMES=$frames tests build-asan "$fuzzed" --timeout 7200
-LOCKSTEP_FUZZ_FILES=${LOCKSTEP_FUZZ_FILES:-100} tests build-asan "$from_outside|$hosted|$simulated"
+LOCKSTEP_FUZZ_FILES=$files tests build-asan "$simulated"
+tests build-asan "$from_outside|$hosted"
 sanitized build-tsan sanitized_threads thread
 tests build-tsan "$threaded|fabric[.]ping"
 tests build-tsan "$from_outside|$hosted"
