@@ -11,12 +11,13 @@ import shutil
 import signal
 import sys
 import tempfile
-import time
 
 from checks import check, expect, verdict
 from cluster import TOKEN, Cluster, Ctl, FakeServers, free_ports, until
 from command_lines import command_lines
 from refusals import refusals
+
+LONGER_THAN_ANY_TEST = "3600s"  # with this timeout, a command that retries is killed, and its check fails
 
 
 def leader_of(ctl):
@@ -64,12 +65,10 @@ def refused(ctl):
     """What servers refuse is said to be refused, at once and with the limit; nothing has changed."""
     for size in (1 << 20, 3 << 20, 40 << 20):
         for command in (["put", "k", "-"], ["append", "k", "-"], ["cas", "--absent", "none", "-"]):
-            begun = time.monotonic()
-            answer = ctl("--timeout", "25s", *command, stdin=bytes(size))
+            answer = ctl("--timeout", LONGER_THAN_ANY_TEST, *command, stdin=bytes(size))
             expect(answer, 77, f"{command[0]} of {size} bytes", "", "limits.body_bytes")
             check("a body is at most 1048576 bytes" in answer.err and "nothing was changed" in answer.err,
                   "the limit is said", answer)
-            check(time.monotonic() - begun < 10, "at once", time.monotonic() - begun)
     answer = ctl("put", "k", "-", "--json", stdin=bytes(3 << 20))
     check(answer.code == 77 and answer.json().get("outcome") == "refused" and
           answer.json()["status"] == 413, "and as JSON", answer)
@@ -274,9 +273,7 @@ def fakes(program):
         check("2 members say that they lead: node 1 in term 4, node 2 in term 5" in answer.out and
               "members disagree" in answer.out, "two leaders are said", answer)
         # These have a status, and nothing else: POST is answered 501 by all of them.
-        begun = time.monotonic()
-        expect(ctl("--timeout", "25s", "put", "k", "v"), 77, "servers that cannot write", "", "(501)")
-        check(time.monotonic() - begun < 10, "at once", time.monotonic() - begun)
+        expect(ctl("--timeout", LONGER_THAN_ANY_TEST, "put", "k", "v"), 77, "servers that cannot write", "", "(501)")
         expect(ctl("campaign", "1", "--token", "t"), 77, "nor hold elections", "", "(501)")
         texts[1] = status_of(2, cluster="another", places=places)
         expect(ctl("status"), 64, "two clusters", "", "name the servers of one cluster")

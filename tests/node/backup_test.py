@@ -182,7 +182,9 @@ def audit_hashes(cluster):
 
 
 def check_limits(program, ctl_program, folder):
-    words = [*SHARDS, "--limits.store_bytes", "1000000", "--request_timeout", "20 s"]
+    # A sanitized node on a busy machine needs longer for these bursts than the default election timeout.
+    words = [*SHARDS, "--limits.store_bytes", "1000000", "--request_timeout", "20 s",
+             "--raft.election_timeout", "2..4 s"]
     with Cluster(program, folder, words=lambda node: words) as cluster:
         await_groups(cluster)
         place = cluster.api[1]
@@ -192,7 +194,7 @@ def check_limits(program, ctl_program, folder):
             keys = [f"{'amp'[n % 3]}{name}{n:02}" for n in range(18)]
 
             def put(n):
-                return ask(cluster.api[n // 6 + 1], "PUT", f"/v1/kv/{keys[n]}", b"v" * (size - 264), who).status
+                return ask(cluster.api[n // 6 + 1], "PUT", f"/v1/kv/{keys[n]}", b"v" * (size - 264), who, 30).status
             with concurrent.futures.ThreadPoolExecutor(18) as pool:
                 statuses = list(pool.map(put, range(18)))
             check(set(statuses) == {200, 507}, "each put is accepted or refused", statuses)

@@ -21,7 +21,7 @@ from cluster import free_ports, until  # noqa: E402
 from files_test import arrives, fetch, index, settle, shared  # noqa: E402
 from guests_test import Full  # noqa: E402
 from members_test import founded, put, run_all  # noqa: E402
-from node_test import check  # noqa: E402
+from node_test import ask, check  # noqa: E402
 
 BYTES_PER_S = 1_250_000
 
@@ -99,6 +99,8 @@ def check_bulk_yields(*where, has_tls=False):
         cluster.kill(1)
         check(all(until(lambda: cluster.post(3, n, f"{n} ".ljust(60_000, "x"))) for n in range(1, 41)), "posts succeed")
         cluster.start(1)
+        # Reading all messages again and again would leave a sanitized member no time to catch up.
+        until(lambda: ask(cluster.api[1], "GET", "/v1/lamport").json().get("log", {}).get("messages") == 40)
         check(until(lambda: len(cluster.messages(1)) == 40), "the member catches up with the message log")
         cluster.check_backlog("the catch-up", 300_000)
 
