@@ -146,7 +146,7 @@ TEST_CASE("a pipe that nobody reads holds nobody up, and what it lost is told") 
     REQUIRE(::getrusage(RUSAGE_THREAD, &at_end) == 0);
     CHECK(at_end.ru_nvcsw - at_start.ru_nvcsw < 2000);  // how often this thread went to sleep
     CHECK(log.lost() > 0);
-    reader = std::thread([&] { text = pipe.read_until(""); });
+    reader = std::thread([&] { text = pipe.read_until("\"after\"}\n"); });
     // With a reader there is room again, soon.
     const auto deadline = Clock::now() + 60s;
     for (bool taken = false; !taken && Clock::now() < deadline; ++written_after) {
@@ -156,9 +156,10 @@ TEST_CASE("a pipe that nobody reads holds nobody up, and what it lost is told") 
       taken = log.lost() == before;
     }
     lost = log.lost();
+    reader.join();
   }
   pipe.close_writer();
-  reader.join();
+  text += pipe.read_until("");
   std::uint64_t written = 0, told = 0;
   bool after = false;
   for (const json& line : parsed(text)) {
@@ -216,7 +217,7 @@ TEST_CASE("a file that is none is an error at once") {
 TEST_CASE("several threads write whole lines") {
   Pipe pipe;
   std::string text;
-  std::thread reader([&] { text = pipe.read_until(""); });
+  std::thread reader([&] { text = pipe.read_until("\"last\"}\n"); });
   {
     AsyncLog log(pipe.writer(), options());
     std::vector<std::thread> writers;
@@ -229,11 +230,12 @@ TEST_CASE("several threads write whole lines") {
       });
     }
     for (std::thread& writer : writers) writer.join();
+    log.info("last");
+    reader.join();  // the destructor would wait only for a second
   }
-  pipe.close_writer();
-  reader.join();
   std::vector<int> next(4);
   for (const json& line : parsed(text)) {
+    if (line["message"] == "last") continue;
     const auto thread = line["fields"]["thread"].get<std::size_t>();
     CHECK(line["fields"]["i"] == next[thread]++);
   }

@@ -131,7 +131,7 @@ class Store(Served):
 
     def start_member(self, number):
         return self.start("--set=config.snapshot_every=20", f"--http-members={','.join(self.http)}", nodes=3,
-                          number=number, stdout=subprocess.DEVNULL)
+                          number=number, timeout="15 s", stdout=subprocess.DEVNULL)
 
     def follow(self, number, name, **arguments):
         """Retries as `curl -L --retry` does."""
@@ -142,7 +142,7 @@ class Store(Served):
             status, reply = self.call("POST", f"/v1/requests/{name}", json.dumps(arguments), target)
             if status == 307 and (target := reply["body"]["to"]) in self.running:
                 status, reply = self.call("POST", f"/v1/requests/{name}", json.dumps(arguments), target)
-            self.assertIn(status, (200, 307, 503), reply)
+            self.assertIn(status, (200, 307, 503, 504), reply)  # a deposed leader never answers its open requests
             replies.append(reply)
             return status == 200
         wait_until(attempt)

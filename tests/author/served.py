@@ -49,9 +49,9 @@ class Served(Case):
         self.addCleanup(node.kill)
         return node
 
-    def start(self, *flags, number=1, **options):
+    def start(self, *flags, number=1, timeout="120 s", **options):
         """Returns when the node has recovered, and listens for HTTP."""
-        node = self.launch("--http", self.http[number - 1].split(":")[1], "--http-timeout=120 s", *flags,
+        node = self.launch("--http", self.http[number - 1].split(":")[1], f"--http-timeout={timeout}", *flags,
                            number=number, **options)
         lines = []
         while "info: started" not in (line := node.stderr.readline()):
