@@ -58,11 +58,23 @@ Gateway& Coordinator::lane_for(const kv::Operation& operation) {
 Gateway& Coordinator::lane_of(groups::GroupId group) {
   std::unique_ptr<Gateway>& lane = lanes_[group];
   if (lane) return *lane;
-  const auto ask = [this, &lane](NodeId at, std::uint64_t number, kv::Request&& request) {
-    const bool opens = std::holds_alternative<kv::OpenSession>(request);
-    send(opens ? At::store : At::groups, std::move(request),
-         [&lane, at, number](std::optional<kv::Reply>&& reply) {
-           if (reply) lane->heard(at, number, *std::move(reply));
+  // The router retries by itself and always answers, so a retry of the lane joins the open call.
+  // A second call would enter the log again, and slow down a busy group even more.
+  using LatestServers = std::map<std::pair<kv::SessionId, kv::Serial>, NodeId>;
+  const auto open = std::make_shared<LatestServers>();
+  const auto ask = [this, &lane, open](NodeId at, std::uint64_t number, kv::Request&& request) {
+    const auto* const asked = std::get_if<kv::ClientRequest>(&request);
+    if (asked == nullptr)
+      return send(At::store, std::move(request),
+                  [&lane, at, number](std::optional<kv::Reply>&& reply) {
+                    if (reply) lane->heard(at, number, *std::move(reply));
+                  });
+    const auto [call, is_new] = open->insert_or_assign({asked->session, asked->serial}, at);
+    if (!is_new) return;
+    send(At::groups, std::move(request),
+         [&lane, open, entry = call, number](std::optional<kv::Reply>&& reply) {
+           const NodeId latest = open->extract(entry).mapped();
+           if (reply) lane->heard(latest, number, *std::move(reply));
          });
   };
   lane = std::make_unique<Gateway>(io_, config_, net::true_random(), ask);

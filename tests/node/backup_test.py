@@ -182,9 +182,7 @@ def audit_hashes(cluster):
 
 
 def check_limits(program, ctl_program, folder):
-    # A sanitized node on a busy machine needs longer for these bursts than the default election timeout.
-    words = [*SHARDS, "--limits.store_bytes", "1000000", "--request_timeout", "20 s",
-             "--raft.election_timeout", "2..4 s"]
+    words = [*SHARDS, "--limits.store_bytes", "1000000", "--request_timeout", "20 s"]
     with Cluster(program, folder, words=lambda node: words) as cluster:
         await_groups(cluster)
         place = cluster.api[1]

@@ -259,9 +259,25 @@ def check_example(build, folder):
               "and keys decide the group")
 
 
+def check_slow_write(build, folder):
+    """The write takes several times as long as the gateway waits before it retries."""
+    words = "--groups.shards", "=a", "--raft.election_timeout", "4..5 s", "--request_timeout", "30 s"
+    with started(build, folder, *words) as (cluster, _):
+        place, value = cluster.api[1], b"v" * 100_000
+
+        def copies():
+            return sum(file.read_bytes().count(value) for file in cluster.data(1).rglob("*") if file.is_file())
+        check(ask(place, "PUT", "/v1/kv/first", b"").status == 200, "a first write opens a session")
+        for one in cluster.api.values():
+            check(ask(one, "POST", "/v1/admin/faults", '{"disk_delay_ms": 1500}', ADMIN).status == 200, "slow disk")
+        check(ask(place, "PUT", "/v1/kv/slow", value, timeout=40).status == 200, "a slow write succeeds")
+        check(ask(place, "PUT", "/v1/kv/last", b"", timeout=40).status == 200, "and so does the next one")
+        check(until(copies) == 1, "the slow write is in the log once", copies())
+
+
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
-    for one in (check_api, check_machines, check_growth_and_backup, check_example):
+    for one in (check_api, check_machines, check_growth_and_backup, check_example, check_slow_write):
         if one.__name__ in sys.argv[2:] or not sys.argv[2:]:
             with tempfile.TemporaryDirectory(prefix="lockstep-groups-") as name:
                 one(build, pathlib.Path(name))
