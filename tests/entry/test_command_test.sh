@@ -109,7 +109,7 @@ has calls "-B $repo/build-asan"
 has calls '-fsanitize=address,undefined'
 has calls "-B $repo/build-tsan"
 has calls '-fsanitize=thread'
-is 'runs of ctest' "$(grep -c '^ctest' "$calls")" 5
+is 'runs of ctest' "$(grep -c '^ctest' "$calls")" 6
 has out 'sanitizers: nothing found; 1000000 damaged frames'
 action ctest 'echo "data race" >"$(sed "s/.*log_path=//" <<<"$TSAN_OPTIONS").77"'
 entry test sanitizers
