@@ -5,6 +5,12 @@ import unittest
 from project import Project
 
 NODE = "class Node(Machine): pass\n"
+HELPERS = """
+def agree(c): return len(c) < 0
+def forgets(c): len(c) < 0
+def require(c): assert agree(c)
+class Rules: require = staticmethod(require)
+"""
 FAILS = "def rule(cluster): assert False, 'it ran'\n"
 CRASH = [{"at": "100 ms", "crash": "all"}]
 SHELL = """#!/bin/sh
@@ -73,6 +79,31 @@ def rule(cluster):
     all(holds(node) for node in cluster)
 """)
         self.assertEqual(set(self.violated()), {"rule"})
+
+    def test_checks_that_cannot_fail_are_refused(self):
+        for body, error in (("agree(c)", "ignores the result of 'agree(c)'"),
+                            ("if not c: return True\n  agree(c)", "ignores the result of 'agree(c)'"),
+                            ("if c: len(c) < 0\n  else: return True", "ignores the result of 'len(c) < 0'"),
+                            ("len(c) < 0\n  assert c", "ignores the result"),
+                            ("all(agree(n) for n in [c])", "ignores the result"),
+                            ("{n.id for n in c}.issubset({1})", "ignores the result"),
+                            ("if agree(c): return True", "can never fail"),
+                            ("ok = agree(c)", "can never fail"),
+                            ("if not agree(c): AssertionError('why')", "can never fail"),
+                            ("def inner(): return agree(c)\n  inner()", "can never fail"),
+                            ("return forgets(c)", "can never fail")):
+            self.protocol(NODE + HELPERS + f"@invariant\ndef rule(c):\n  {body}")
+            self.assertIn(error, self.simulate(code=65), body)
+        self.protocol(NODE + "from lockstep import monitor\n@monitor\nclass M:\n  def observe(self, step): step == 1")
+        self.assertIn("the method 'observe' ignores the result", self.simulate(code=65))
+
+    def test_checks_that_can_fail_are_not_refused(self):
+        bodies = ("require(c)", "len(c) > 0 and require(c)", "agree(c) or later(c)", "return agree(c)",
+                  "if not agree(c): return 'why'", "sorted([c], key=require)", "[f(c) for f in [require] if c != 1]",
+                  "def inner(): assert agree(c)\n  len(c) > 0 and inner()", "len(c) > 0 and Rules.require(c)")
+        self.protocol(NODE + HELPERS + "".join(f"@invariant\ndef rule{number}(c):\n  {body}\n"
+                                               for number, body in enumerate(bodies)) + "def later(c): require(c)")
+        self.assertEqual(set(self.violated()), {f"rule{number}" for number in range(len(bodies))})
 
     def test_checks_that_cannot_run_are_refused(self):
         for source, error in (("@invariant\ndef f(cluster): yield False", "would never run"),

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from ._internal.encoding import Json, decode_named, snake_case
+from ._internal.forgotten_return import require_used_condition
 from ._internal.registry import mark, require_plain_function
 from .units import NodeId
 
@@ -77,6 +78,7 @@ def monitor(kind: _C) -> _C:
     if not isinstance(kind, type) or not callable(observe := getattr(kind, "observe", None)):
         raise TypeError("write @monitor directly above a class that has the method observe(self, step)")
     require_plain_function(observe, "method")
+    require_used_condition(observe, "method")
 
     def create(cluster: object) -> Any:
         return kind()

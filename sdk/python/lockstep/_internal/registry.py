@@ -42,7 +42,7 @@ def mark(function: _F, purpose: str) -> _F:
         raise TypeError(f"write @{purpose} without arguments, directly above a def")
     require_plain_function(function, "@" + purpose)
     if purpose in RULES:
-        require_used_condition(function.__code__, "@" + purpose)
+        require_used_condition(function, "@" + purpose)
     if purpose in CHECKS:
         if decorated is None:
             raise RuntimeError(f"the @{purpose} '{function.__name__}' is defined after the protocol was loaded; "
