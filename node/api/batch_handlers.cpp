@@ -72,6 +72,10 @@ std::optional<net::HttpResponse> Api::take_operation(Batch& batch) {
                                     operation ? fmt::format("has none: a key has 1 to {} bytes",
                                                             kv::longest_key)
                                               : "is none"));
+  if (!kv::is_read(*operation) && batch.request.header("idempotency-key") != nullptr)
+    return refused(400,
+                   "a batch does not support Idempotency-Key, so nothing was done; send the writes "
+                   "one by one, or as one transaction");
   if (batch.fence) operation = fenced(std::move(*operation), *batch.fence);
   kv::Plain plain = kv::Plain::none;
   if (has_actions()) {

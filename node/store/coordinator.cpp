@@ -2,6 +2,7 @@
 #include "node/store/coordinator.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "core/kv/plain.hpp"
@@ -10,6 +11,24 @@
 #include "node/store/group_changes.hpp"
 
 namespace lockstep::node {
+namespace {
+
+// Passes on the reply, or none once the timeout is over.
+Gateway::DoneOnce with_timeout(net::asio::io_context& io, Duration timeout,
+                               Gateway::DoneOnce done) {
+  const auto finish = [waiting = std::make_shared<Gateway::DoneOnce>(std::move(done))](
+                          std::optional<kv::Reply>&& reply) {
+    if (*waiting) std::exchange(*waiting, nullptr)(std::move(reply));
+  };
+  const auto timer =
+      std::make_shared<net::asio::steady_timer>(io, std::chrono::nanoseconds(timeout.ns()));
+  timer->async_wait([finish](const net::ErrorCode& error) {
+    if (!error) finish(std::nullopt);
+  });
+  return [timer, finish](std::optional<kv::Reply>&& reply) { finish(std::move(reply)); };
+}
+
+}  // namespace
 
 Coordinator::Coordinator(net::asio::io_context& io, const Config& config, StoreDriver& host,
                          Gateway& gateway, FollowerReads& reads, GroupsService& part, net::Log& log)
@@ -99,6 +118,7 @@ void Coordinator::send(At at, kv::Request&& request, Gateway::DoneOnce done) {
 void Coordinator::ask_once(NodeId at, kv::Request&& any, Gateway::DoneOnce done) {
   const NodeId leader = driver_.raft().leader();
   const auto* const given = std::get_if<kv::ClientRequest>(&any);
+  if (given != nullptr) done = with_timeout(io_, config_.request_timeout, std::move(done));
   if (given != nullptr && is_grant(given->operation))
     return limit_grant(
         std::get<kv::Authorized>(given->operation),

@@ -275,9 +275,30 @@ def check_slow_write(build, folder):
         check(until(copies) == 1, "the slow write is in the log once", copies())
 
 
+def check_timeout_in_session(build, folder):
+    """A group without a majority keeps a call open for four election timeouts."""
+    words = "--groups.shards", "=a", "--raft.election_timeout", "4..5 s", "--request_timeout", "2 s"
+    with started(build, folder, *words) as (cluster, _):
+        place = cluster.api[1]
+        session = until(lambda: ask(place, "POST", "/v1/sessions?forward=1").json().get("session"))
+
+        def once(serial):
+            return {"Idempotency-Key": f"{session}.{serial}"}
+        check(until(lambda: ask(place, "PUT", "/v1/kv/k", b"v", once(1)).status == 200), "a write in a session succeeds")
+        said = ask(place, "POST", "/v1/kv:batch", '{"operations": [{"append": "k", "value": "w"}]}', once(2))
+        check(said.status == 400 and b"Idempotency-Key" in said.body, "a batch of writes refuses the header", said)
+        said = ask(place, "POST", "/v1/kv:batch", '{"operations": [{"get": "k"}]}', once(2))
+        check(said.json() == {"results": [{"outcome": "found", "value": "v"}]}, "and one of reads ignores it", said)
+        cluster.kill(2)
+        cluster.kill(3)
+        said = ask(place, "PUT", "/v1/kv/k", b"w", once(2), timeout=60)
+        check((said.status, said.json()["reason"]) == (504, "timed_out"), "request_timeout ends the write", said)
+
+
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
-    for one in (check_api, check_machines, check_growth_and_backup, check_example, check_slow_write):
+    for one in (check_api, check_machines, check_growth_and_backup, check_example, check_slow_write,
+                check_timeout_in_session):
         if one.__name__ in sys.argv[2:] or not sys.argv[2:]:
             with tempfile.TemporaryDirectory(prefix="lockstep-groups-") as name:
                 one(build, pathlib.Path(name))
