@@ -220,8 +220,8 @@ Opened open_folder(Files& files, const StorageOptions& options, Log& log,
   refuse_foreign(options, found.log);
   if (found.used.front().first > 1 && !options.releases)
     throw LogDamaged(folder + "/" + segment_name(1) +
-                     ": it is missing, and this log needs all of its segments: restore the data "
-                     "directory, or leave this node stopped while the other members keep serving");
+                     ": it is missing, and this log needs all of its segments: put it back, or "
+                     "leave this node stopped while the other members keep serving");
   require_memory(folder + ": loading this log", needed, options.memory_bytes);
   for (const Torn& torn : found.ignored)
     warn(log, folder, "ignoring bytes after the last log record", torn);

@@ -97,8 +97,8 @@ std::vector<RecordIndex::Run> RecordIndex::take(MachineId machine, std::uint64_t
 
 void RecordIndex::damaged(const std::string& what) const {
   throw LogDamaged(folder_ + ": " + what +
-                   ": restore the data directory, or start this node with an empty one so that it "
-                   "copies the data from the other members");
+                   ": start this node with an empty data directory, so that it copies the data "
+                   "from the other members");
 }
 
 }  // namespace lockstep::net::storage

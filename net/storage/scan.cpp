@@ -37,9 +37,9 @@ class Scanner {
     throw LogDamaged(
         folder_ + "/" + at.file + ": damaged at offset " + std::to_string(at.offset) + ": " +
         reason + ". Records at or after this offset were durable and may have been " +
-        "acknowledged, so the log is not used and nothing is changed: restore the " +
-        "data directory, or leave this node stopped while the other members keep serving; " +
-        "docs/how-to/operate.md explains when the node may start with an empty data directory");
+        "acknowledged, so the log is not used and nothing is changed: if a majority of the " +
+        "members have their data, keep a copy of this data directory, empty it and start the " +
+        "node; otherwise see docs/how-to/operate.md. Do not restore an older copy");
   }
 
   // Only one is made ahead, and only when the one before it is in use.

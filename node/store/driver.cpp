@@ -38,8 +38,8 @@ std::vector<raft::Record> records_of(net::MachineLog& store) {
   if (!found.flaw.empty()) throw net::LogDamaged("the log is not a valid Raft log: " + found.flaw);
   if (store.begins_late() && found.snapshot.index == raft::LogIndex())
     throw net::LogDamaged(
-        "the first segments of the log are missing, and no snapshot replaces them: restore the "
-        "data directory, or start this node with an empty one so that it copies the data from the "
+        "the first segments of the log are missing, and no snapshot replaces them: put them back, "
+        "or start this node with an empty data directory, so that it copies the data from the "
         "other members");
   return records;
 }

@@ -63,8 +63,8 @@ void GroupsService::read(const std::string& encoded) {
   if (!founding_ || founding_->map.groups.size() < 2 ||
       !founding_->map.groups.contains(groups::map_group))
     throw net::LogDamaged(
-        fmt::format("{}/{} is not a group bootstrap file that this version can read; restore the "
-                    "data directory, or start with an empty one",
+        fmt::format("{}/{} is not a group bootstrap file that this version can read; put the "
+                    "original back, or start with an empty data directory",
                     node_.config.data, first_map));
 }
 
