@@ -284,7 +284,7 @@ def check_timeout_in_session(build, folder):
 
         def once(serial):
             return {"Idempotency-Key": f"{session}.{serial}"}
-        check(until(lambda: ask(place, "PUT", "/v1/kv/k", b"v", once(1)).status == 200), "a write in a session succeeds")
+        check(until(lambda: ask(place, "PUT", "/v1/kv/k", b"v", once(1)).status == 200), "a session writes")
         said = ask(place, "POST", "/v1/kv:batch", '{"operations": [{"append": "k", "value": "w"}]}', once(2))
         check(said.status == 400 and b"Idempotency-Key" in said.body, "a batch of writes refuses the header", said)
         said = ask(place, "POST", "/v1/kv:batch", '{"operations": [{"get": "k"}]}', once(2))
