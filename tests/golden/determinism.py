@@ -20,6 +20,7 @@ from support import ROOT, Checks, in_parallel, program_from_arguments, stories  
 OTHER_MEMORY = {"MALLOC_PERTURB_": "165"}
 OTHER_PLACE = {"MALLOC_PERTURB_": "90", "TZ": "Asia/Kathmandu", "LC_ALL": "C.UTF-8",
                "PADDING": "moves the stack " * 500}
+WITHOUT_CHANCE = {"scenarios/demo/messages.json"}  # fixed latencies, scripted requests and no election
 
 
 def digests(program, story, out):
@@ -56,8 +57,11 @@ def check_story(program, story, out):
         return checks  # the search chooses the order of steps, so such a scenario needs nothing random
     other = program.run("run", story, "--fabric", "loop", "--no-write", "--quiet",
                         "--seed", 987654321)
-    checks.that(other.verdict().get("digest") not in (expected, None),
-                f"{story}: another seed has another digest", other)
+    if str(story) in WITHOUT_CHANCE:
+        checks.equal(other.verdict().get("digest"), expected, f"{story}: another seed has the same digest")
+    else:
+        checks.that(other.verdict().get("digest") not in (expected, None),
+                    f"{story}: another seed has another digest", other)
     return checks
 
 
