@@ -72,6 +72,8 @@ struct Outcome {
   std::vector<std::pair<std::string, std::vector<double>>> distributions = {};
   // If the adversary has composed messages, all that it sent, as the JSON of `adversary.sends`.
   std::string composed = {};
+  // The operations of a user's service that a script or a walk gave directly to its nodes.
+  std::vector<HistoryOperation> node_history = {};
 
   [[nodiscard]] std::optional<double> find_figure(std::string_view name) const;
   [[nodiscard]] double figure(std::string_view name) const;  // asserts that there is one

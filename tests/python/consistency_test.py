@@ -1,6 +1,8 @@
 """Services with a declared model: each model passes a store that has it, and fails one that does not."""
 
+import itertools
 import json
+import re
 import sys
 import unittest
 
@@ -39,6 +41,22 @@ EAGER = """
                 write.apply(self.store)
             else:
                 self.count += write.amount
+"""
+
+# One store that never answers some kinds. Cas both reads and writes, so linearizability is still checked.
+SILENT = """
+    class Node(Machine):
+        service = KeyValueStore(Get, Put, Cas)
+        fuzzing = Fuzzing(faults=["partition"], timescale=ms(20))
+
+        def __init__(self):
+            self.store = {}
+
+        @on_request
+        def serve(self, request: Get | Put | Cas):
+            if self.id != 1:
+                return Redirect(1)
+            return None if isinstance(request, KINDS) else request.apply(self.store)
 """
 
 # One store, whose transactions read a snapshot that is 5 ms old. The first committer wins.
@@ -140,6 +158,14 @@ class Models(Project):
         self.protocol(EAGER.replace("DECLARATION", 'Counter(Increment, Read, consistency="convergence")').replace(
             "return Count(self.count) if", "return (Count(self.count) if self.id < 3 else None) if"))
         self.assertIn("n3 did not complete its final read", self.simulate(code=2, workload=LOAD))
+
+    def test_a_campaign_needs_a_success_of_each_kind(self):
+        for silent, flags in itertools.product(("()", "Get", "Put"), ([], ["--walks"])):
+            with self.subTest(silent=silent, flags=flags):
+                self.protocol(SILENT.replace("KINDS", silent))
+                output = self.lockstep("fuzz", "p.py", "--seeds", "1..40", *flags, code=0 if silent == "()" else 2)
+                self.assertEqual(re.findall(r"none of \d+ '(\w+)' operations succeeded", output),
+                                 [] if silent == "()" else [silent.lower()])
 
     def test_a_counter_converges_only_if_no_increment_is_lost(self):
         self.eager('Counter(Increment, Read, consistency="convergence")')

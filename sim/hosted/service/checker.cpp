@@ -233,6 +233,7 @@ bool ServiceChecker::was_asked_for(const judging::ModelVerdict& verdict, Instant
 }
 
 void ServiceChecker::amend(sim::Outcome& outcome) const {
+  outcome.node_history = at_nodes_.operations();
   sim::CheckList& checks = outcome.checks;
   for (const ConsistencyModel* model : sim::promised_models(service_)) checks.remove(model->rule);
   if (!service_.has_transactions()) checks.remove(linearizability_rule);

@@ -61,7 +61,7 @@ bool is_walk(const guided::Recipe& recipe) { return recipe.method == guided::Rec
 
 RunOptions options_of(const CampaignPlan& plan, bool tests_shared_state) {
   RunOptions options;
-  options.keep_history = false;
+  options.keep_history = !plan.programs.empty() || !is_built_in(plan.protocol);  // for NeverSeen
   options.search_steps = plan.programs.empty() ? campaign_search_steps : program_search_steps;
   options.tests_shared_state = tests_shared_state;
   return options;

@@ -53,21 +53,32 @@ Json NeverSeen::seen_in(const Scenario& scenario, const Outcome& outcome,
   }
   if (scenario.byzantine && scenario.byzantine->calm.progress_within)
     deadlines.emplace_back("progress");
-  return {{"messages", events.messages},
-          {"timers", events.timers},
-          {"requests", events.requests},
-          {"coverage", outcome.witnesses},
+  std::map<std::string, std::uint64_t> attempts;
+  std::set<std::string> successes;
+  for (const auto* history : {&outcome.history, &outcome.node_history}) {
+    for (const HistoryOperation& operation : *history) {
+      if (operation.reason != "never sent") ++attempts[operation.verb];
+      if (operation.outcome == HistoryOperation::Outcome::ok) successes.insert(operation.verb);
+    }
+  }
+  return {{"attempts", attempts},    {"successes", successes},      {"messages", events.messages},
+          {"timers", events.timers}, {"requests", events.requests}, {"coverage", outcome.witnesses},
           {"liveness", deadlines}};
 }
 
 void NeverSeen::add(const Json& seen) {
   for (const auto& [kind, names] : seen.items()) {
-    for (const Json& name : names) seen_.insert(kind + " " + name.get<std::string>());
+    if (kind == "attempts") {
+      for (const auto& [verb, count] : names.items()) attempts_[verb] += count.get<std::uint64_t>();
+    } else {
+      for (const Json& name : names) seen_.insert(kind + " " + name.get<std::string>());
+    }
   }
 }
 
 Json NeverSeen::seen() const {
   Json lists = Json::object();
+  if (!attempts_.empty()) lists["attempts"] = attempts_;
   for (const std::string& entry : seen_) {
     const std::size_t space = entry.find(' ');
     lists[entry.substr(0, space)].push_back(entry.substr(space + 1));
@@ -104,6 +115,17 @@ std::string NeverSeen::text(const Protocol& protocol) const {
     if (!names.empty()) lines += fmt::format("{}: {}\n", label, fmt::join(names, ", "));
   }
   return lines;
+}
+
+std::string NeverSeen::operation_gap() const {
+  for (const auto& [verb, count] : attempts_) {
+    if (count < 5 || seen_.contains("successes " + verb)) continue;
+    return fmt::format(
+        "none of {} '{}' operations succeeded, so their results were not checked; check that the "
+        "nodes reply to them, or try more seeds",
+        count, verb);
+  }
+  return {};
 }
 
 void explain_undeclared_recovery(const ProtocolFormat& format, CheckList& checks) {

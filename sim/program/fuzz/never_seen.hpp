@@ -1,6 +1,8 @@
 // The parts of a protocol that no run of a campaign exercised.
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 
@@ -24,9 +26,12 @@ class NeverSeen {
   // One line for each of those lists that is not empty. The list of checks names the liveness
   // rules.
   [[nodiscard]] std::string text(const Protocol& protocol) const;
+  // Why the campaign cannot pass, if a kind of operation was tried five times and never succeeded.
+  [[nodiscard]] std::string operation_gap() const;
 
  private:
-  std::set<std::string> seen_;  // "timers retry"
+  std::set<std::string> seen_;                     // "timers retry"
+  std::map<std::string, std::uint64_t> attempts_;  // by kind of operation
 };
 
 inline constexpr const char* no_liveness_promise = "the protocol promises no liveness";

@@ -68,6 +68,7 @@ std::string why_undecided(const CampaignPlan& plan, const CampaignResult& result
   if (std::string gap = result.judged.gap(); !gap.empty()) return gap;
   if (result.undecided == result.runs) return "every run was undecided";
   if (std::string gap = unchecked_model(plan, result.checks); !gap.empty()) return gap;
+  if (std::string gap = result.never_seen.operation_gap(); !gap.empty()) return gap;
   return result.strict ? result.checks.strict_objection() : "";
 }
 
