@@ -36,19 +36,22 @@ TEXT
 }
 
 # Reads the command line into `tiers` or `suites` (alternatives of a regular expression), and `options`.
-# Both stay empty for the short tests.
+# The first two stay empty for the short tests. `named` has the suites as they were typed.
 read_arguments() {
   local word
-  tiers='' suites='' options=() lists=0 selects=0 pattern='.' lints=0
+  tiers='' suites='' named=() options=() lists=0 selects=0 pattern='.' lints=0 results=$logs/tests.xml
   while (($#)); do
     word=$1 && shift
     case $word in
       help | -h | --help) help && exit ;;
       -N | --show-only*) options+=("$word") lists=1 ;;
-      -[REIOLj] | -LE | --*-regex | --label-exclude | --parallel | --timeout | --repeat | --output-log)
+      -[CREIOLj] | -LE | -F[ASC] | --*-regex | --label-exclude | --fixture-exclude-* | --parallel | --repeat | \
+        --timeout | --stop-time | --test-load | --test-timeout | --test-output-* | --tests-information | \
+        --build-config | --max-width | --output-log | --output-junit)
         if (($# == 0)); then complain "$word needs a value; see ctest --help" && exit 64; fi
         case $word in
           -R | --tests-regex) pattern=$1 selects=1 ;;
+          --output-junit) results=$(realpath -m -- "$1") ;;
           -L* | --label-*) options+=("$word" "$1") selects=1 ;;
           *) options+=("$word" "$1") ;;
         esac
@@ -64,7 +67,7 @@ read_arguments() {
       full) lints=1 tiers+='|quick|default|full' ;;
       browser) suites+='|dashboard|report_page' && build_env+=(NO_SKIP=1) ;;
       *[!A-Za-z0-9_./-]*) unknown_suite "$word" ;;
-      *) suites+="|${word//./[.]}" ;;
+      *) suites+="|${word//./[.]}" named+=("$word") ;;
     esac
   done
   # Where ctest's own options select tests, they select among all of them.
@@ -74,6 +77,11 @@ read_arguments() {
 unknown_suite() {
   complain "no suite is named '$1'; ./lockstep test -N lists them"
   exit 64
+}
+
+no_match() {
+  complain "no test matches '$1'; ./lockstep test -N lists them"
+  exit 8  # as ctest does
 }
 
 # Fills `names`, `targets` and `groups` (of packages) from the list that CMake wrote.
@@ -118,13 +126,10 @@ with_reasons() {
   printf '%s' "$summary"
 }
 
-# Builds and runs the selected tests, and returns ctest's exit code.
+# run_tests [OPTION…]: builds and runs the selected tests, and returns ctest's exit code.
 run_tests() {
   local selection resume=()
-  if ((${#names[@]} == 0)); then
-    complain "no test matches '$words'; ./lockstep test -N lists them"
-    exit 8  # as ctest does
-  fi
+  ((${#names[@]})) || no_match "$words"
   ((lists)) || set_up_tests
   rm -f -- "$results"
   selection=(-R "^($(IFS='|' && printf '%s' "${names[*]}"))\$")
@@ -132,7 +137,7 @@ run_tests() {
   # Two slots for each core (tools/cmake/tests.cmake), and seven more. No test keeps its cores busy all the time, so
   # two of the tests that take four slots must fit side by side.
   "${build_env[@]}" "${resume[@]}" ctest --test-dir build --output-on-failure --output-junit "$results" \
-    --test-output-size-passed 65536 -j "$((2 * $(nproc) + 7))" "${selection[@]}" "${options[@]}" | with_reasons
+    --test-output-size-passed 65536 "$@" -j "$((2 * $(nproc) + 7))" "${selection[@]}" "${options[@]}" | with_reasons
   return "${PIPESTATUS[0]}"
 }
 
@@ -178,16 +183,19 @@ install_packages build
 build "$root/build" build.ninja "${plain_build[@]}"
 release_lock
 cd -- "$root" || exit 70
-readonly results=$logs/tests.xml words=$*
+readonly results words=$*
 if [[ -z $tiers$suites ]]; then
   run_short_tests
   exit
 fi
 
+for suite in "${named[@]}"; do
+  grep -qE "^${suite//./[.]}[:._/-]" "$root/build/tests.txt" || no_match "$suite"
+done
 select_tests
 # A commit counts as linted only if the linters saw exactly that commit, from their start to their end.
 if ((lints)); then commit=$(records commit) || exit 70; fi
-run_tests
+run_tests --no-tests=error
 status=$?
 if ((!lists)) && [[ -e $results ]]; then
   if ((lints)); then records linted "$results" "$commit" >&2 || exit 70; fi

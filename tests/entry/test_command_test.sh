@@ -42,9 +42,16 @@ has calls '-R ^(core[.]raft|core[.]kv|tidy[.]self_test)$ -V'
 entry test plots
 has calls '-R ^(plots)$'
 has calls 'matplotlib'
-entry test nothing
-is 'exit code' "$code" 8
-has err "no test matches 'nothing'"
+has calls '--no-tests=error'
+for beside in '' core quick; do
+  entry test ${beside:+"$beside"} core.raf
+  is 'exit code' "$code" 8
+  has err "no test matches 'core.raf'"
+  lacks calls ctest
+done
+entry test core.kv --output-junit "$folder/own.xml" --test-load 4
+has calls "--output-junit $(realpath -m "$folder/own.xml") --test-output-size-passed"
+has calls '-R ^(core[.]kv)$ --test-load 4'
 action ctest 'echo "<testsuite><testcase name=\"node\"><skipped/><system-out>skipped: no room</system-out></testcase>
   </testsuite>" >"$5"; printf "%s\n" "1/1 Test" "100% tests passed" "Total Test time"'
 entry test rest
