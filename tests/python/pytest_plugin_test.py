@@ -86,6 +86,14 @@ class Plugin(Project):
                                       [test for test in tests if test.partition("::")[0] not in left_out])
                 self.assertEqual(", ".join(re.findall(r"not run: (.*) \(", output)), ", ".join(left_out))
 
+    def test_a_scenario_that_is_named_beside_its_folder_is_collected(self):
+        self.scenario()
+        self.write("pytest.ini", "[pytest]\ntestpaths = . s.json\n")
+        for words in (". s.json", "s.json .", ". s.json::scenario", ""):
+            with self.subTest(words=words):
+                output = self.pytest("--collect-only", *words.split())
+                self.assertEqual(set(re.findall(r"(?m)^\S+::scenario$", output)), {"s.json::scenario"})
+
     def test_a_pattern_does_not_match_the_output_of_an_earlier_run(self):
         (self.folder / "results/pytest").mkdir(parents=True)
         for name in ("a.json", "results/pytest/summary.json"):

@@ -249,10 +249,12 @@ def _is_selected(config: pytest.Config, path: pathlib.Path) -> bool:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(session: pytest.Session, config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Adds the selected files that pytest's own search has missed."""
+    """Adds the selected files that pytest's own search has missed. pytest 9 drops a file named beside its folder."""
     collected = {item.path for item in items if isinstance(item, SimulatorTest)}
-    for path in config.stash[CONFIGURED]:
-        if path not in collected and _is_selected(config, path):
+    configured = [path for path in config.stash[CONFIGURED] if _is_selected(config, path)]
+    named = [path for path in _absolute(config, config.args) if path.is_file() and _looks_like_scenario(path)]
+    for path in dict.fromkeys(configured + named):
+        if path not in collected:
             try:
                 items.extend(session.genitems(_collector(session, path)))
             except pytest.skip.Exception as skip:
