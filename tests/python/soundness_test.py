@@ -92,6 +92,12 @@ class Soundness(Project):
         for state in ("shared.setdefault(0, command['from']) == 3", "os.urandom(1)[0] // 250", "int(time.time())"):
             self.program(state, 3)
 
+    def test_the_function_that_computes_annotations_is_no_state(self):
+        """From Python 3.14 on, such a function refers to the namespace of its class, in which copy() leaves a cache."""
+        self.pings("import copy; copy.copy(Box())",
+                   "class Box: pass\nBox.__annotate_func__ = (lambda names: lambda form: names and {})(vars(Box))")
+        self.assertEqual(self.search(0)["caveats"], [])
+
     def test_constants_caches_and_logging_are_harmless(self):
         self.pings("import decimal; LOG.warning(double(sender)); self.bad = self.value is not NOTHING",
                    "LOG, NOTHING, NAN = logging.getLogger(), object(), float('nan')\nclass Box: pass\n"

@@ -20,6 +20,8 @@ from .origins import is_own_file, is_own_module
 _T = TypeVar("_T")
 _EMPTY_CELL = types.CellType()
 _PLAIN = frozenset((type(None), int, bool, str, bytes))
+# From Python 3.14 on, these functions compute annotations. Their closures hold the class's namespace, with its caches.
+ANNOTATORS = frozenset(("__annotate__", "__annotate_func__"))
 
 
 @functools.lru_cache(maxsize=1024)
@@ -44,7 +46,7 @@ class Globals:
         cached = _cached_properties(kind)
         return {name: value for name, value in getattr(owner, "__dict__", {}).items()
                 if (not name[:1] == "_" == name[-1:] or isinstance(value, types.FunctionType))
-                and name not in cached and not isinstance(value, types.ModuleType)}
+                and name not in cached and name not in ANNOTATORS and not isinstance(value, types.ModuleType)}
 
     def content(self, value: Any) -> Any:
         kind = type(value)

@@ -21,7 +21,7 @@ from typing import Any, Iterable, Iterator
 
 from ..machine import RESERVED_ATTRIBUTES, Machine
 from .encoding import Json
-from .inspector import Globals
+from .inspector import ANNOTATORS, Globals
 from .origins import PACKAGE, PROTOCOL_MODULES, is_own_module
 from .registry import RULES
 from .reuse import CONSTANTS, ESCAPES, STATELESS_MODULES
@@ -80,7 +80,8 @@ def _variables_of(modules: dict[str, types.ModuleType]) -> dict[str, Any]:
                 found[prefix + name] = field.default_factory
         for name, value in vars(owner).items():
             is_internal = name[:1] == "_" == name[-1:] or name == "_abc_impl"
-            if is_internal and not isinstance(value, (types.FunctionType, classmethod, staticmethod)):
+            is_method = isinstance(value, (types.FunctionType, classmethod, staticmethod)) and name not in ANNOTATORS
+            if is_internal and not is_method:
                 continue
             found[prefix + name] = value
             if isinstance(value, type) and value.__module__ in modules and all(value is not one for _, one in owners):
