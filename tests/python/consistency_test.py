@@ -163,9 +163,15 @@ class Models(Project):
         for silent, flags in itertools.product(("()", "Get", "Put"), ([], ["--walks"])):
             with self.subTest(silent=silent, flags=flags):
                 self.protocol(SILENT.replace("KINDS", silent))
-                output = self.lockstep("fuzz", "p.py", "--seeds", "1..40", *flags, code=0 if silent == "()" else 2)
+                output = self.lockstep("fuzz", "p.py", "--seeds", "1..200", *flags, code=0 if silent == "()" else 2)
                 self.assertEqual(re.findall(r"none of \d+ '(\w+)' operations succeeded", output),
                                  [] if silent == "()" else [silent.lower()])
+
+    def test_a_few_operations_without_a_success_cause_a_warning(self):
+        self.protocol(SILENT.replace("KINDS", "Put"))
+        campaign = ("fuzz", "p.py", "--seeds", "1..10", "--walks", "--ignore", "recovery")
+        self.assertRegex(self.lockstep(*campaign), r"warning: none of \d\d? 'put' operations succeeded")
+        self.assertRegex(self.lockstep(*campaign, "--strict", code=2), "strict mode requires .*the result of put")
 
     def test_a_counter_converges_only_if_no_increment_is_lost(self):
         self.eager('Counter(Increment, Read, consistency="convergence")')

@@ -337,6 +337,7 @@ int fuzz(const FuzzFlags& flags) {
   }
   if (!plan.programs.empty()) complete_checks(plan, *result);
   list_tolerance(plan, *result);
+  if (result->findings == 0) result->never_seen.list_unanswered_operations(result->checks);
   if (corpus) corpus->save();
   const CampaignSummary summary{plan, *result, findings.found(), flags.settings};
   if (!flags.json && !result->interrupted) print_shrunk_findings(findings.found(), flags);

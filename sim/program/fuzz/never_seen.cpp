@@ -14,6 +14,14 @@
 namespace lockstep::sim {
 namespace {
 
+// Under heavy faults, as in walks, a correct store can fail a dozen operations of one kind.
+constexpr std::uint64_t attempts_for_warning = 5, attempts_for_verdict = 50;
+constexpr const char* no_success_remedy = "check that the nodes reply to them, or try more seeds";
+
+std::string no_success(const std::string& verb, std::uint64_t attempts) {
+  return fmt::format("none of {} '{}' operations succeeded", attempts, verb);
+}
+
 // The simulator's own conditions are left to the table of faults.
 std::vector<std::string> own_conditions(const Protocol& protocol) {
   if (protocol.format.definition) return protocol.format.definition->description().coverage;
@@ -117,13 +125,18 @@ std::string NeverSeen::text(const Protocol& protocol) const {
   return lines;
 }
 
+void NeverSeen::list_unanswered_operations(CheckList& checks) const {
+  for (const auto& [verb, count] : attempts_) {
+    if (count < attempts_for_warning || seen_.contains("successes " + verb)) continue;
+    checks.skipped("the result of " + verb, no_success(verb, count), no_success_remedy);
+  }
+}
+
 std::string NeverSeen::operation_gap() const {
   for (const auto& [verb, count] : attempts_) {
-    if (count < 5 || seen_.contains("successes " + verb)) continue;
-    return fmt::format(
-        "none of {} '{}' operations succeeded, so their results were not checked; check that the "
-        "nodes reply to them, or try more seeds",
-        count, verb);
+    if (count < attempts_for_verdict || seen_.contains("successes " + verb)) continue;
+    return fmt::format("{}, so their results were not checked; {}", no_success(verb, count),
+                       no_success_remedy);
   }
   return {};
 }

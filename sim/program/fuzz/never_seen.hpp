@@ -26,7 +26,9 @@ class NeverSeen {
   // One line for each of those lists that is not empty. The list of checks names the liveness
   // rules.
   [[nodiscard]] std::string text(const Protocol& protocol) const;
-  // Why the campaign cannot pass, if a kind of operation was tried five times and never succeeded.
+  // Adds each kind of operation that was tried several times and never succeeded, as not judged.
+  void list_unanswered_operations(CheckList& checks) const;
+  // Why the campaign cannot pass, if such a kind failed too often for the faults to be the cause.
   [[nodiscard]] std::string operation_gap() const;
 
  private:
