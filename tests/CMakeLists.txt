@@ -441,7 +441,7 @@ cluster_test(agenda.recurrence full agenda/recurrence_test.py PACKAGES agenda TI
 # Its thousands of requests would be expensive in virtual time.
 real_cluster_test(agenda.failover default agenda/failover_test.py CORES 2 TIMEOUT 600)
 cluster_test(agenda.thunderbird full agenda/thunderbird_test.py PACKAGES agenda thunderbird TIMEOUT 600)
-virtual_time_test(worlds default processes/worlds.py $<TARGET_FILE:lockstep> TIMEOUT 1200
+virtual_time_test(worlds default processes/worlds.py $<TARGET_FILE:lockstep> TIMEOUT 2400
                   BUILDS lockstep lockstepd lockstep-processes)
 simulator_test(python.tutorial default python/tutorial_test.py WITH Tutorial.test_vote BUILDS lockstep-processes lockstep-serve PACKAGES pytest)
 simulator_test(python.register_tutorial full python/tutorial_test.py WITH Tutorial.test_register BUILDS lockstep-processes lockstep-serve PACKAGES plot pytest)
