@@ -39,7 +39,7 @@ TEXT
 # The first two stay empty for the short tests. `named` has the suites as they were typed.
 read_arguments() {
   local word
-  tiers='' suites='' named=() options=() lists=0 selects=0 pattern='.' lints=0 results=$logs/tests.xml
+  tiers='' suites='' named=() options=() lists=0 selects=0 pattern='.' lints=0 junit=''
   while (($#)); do
     word=$1 && shift
     case $word in
@@ -51,7 +51,7 @@ read_arguments() {
         if (($# == 0)); then complain "$word needs a value; see ctest --help" && exit 64; fi
         case $word in
           -R | --tests-regex) pattern=$1 selects=1 ;;
-          --output-junit) results=$(realpath -m -- "$1") ;;
+          --output-junit) junit=$(realpath -ms -- "$1") ;;
           -L* | --label-*) options+=("$word" "$1") selects=1 ;;
           *) options+=("$word" "$1") ;;
         esac
@@ -128,7 +128,7 @@ with_reasons() {
 
 # run_tests [OPTION…]: builds and runs the selected tests, and returns ctest's exit code.
 run_tests() {
-  local selection resume=()
+  local selection status resume=()
   ((${#names[@]})) || no_match "$words"
   ((lists)) || set_up_tests
   rm -f -- "$results"
@@ -138,7 +138,9 @@ run_tests() {
   # two of the tests that take four slots must fit side by side.
   "${build_env[@]}" "${resume[@]}" ctest --test-dir build --output-on-failure --output-junit "$results" \
     --test-output-size-passed 65536 "$@" -j "$((2 * $(nproc) + 7))" "${selection[@]}" "${options[@]}" | with_reasons
-  return "${PIPESTATUS[0]}"
+  status=${PIPESTATUS[0]}
+  if [[ -n $junit && -e $results ]]; then cp -- "$results" "$junit" || exit 70; fi
+  return "$status"
 }
 
 # The first stage needs only a small build, so its results come early.
@@ -183,7 +185,7 @@ install_packages build
 build "$root/build" build.ninja "${plain_build[@]}"
 release_lock
 cd -- "$root" || exit 70
-readonly results words=$*
+readonly results=$logs/tests.xml words=$*
 if [[ -z $tiers$suites ]]; then
   run_short_tests
   exit

@@ -49,8 +49,12 @@ for beside in '' core quick; do
   has err "no test matches 'core.raf'"
   lacks calls ctest
 done
+echo earlier >"$folder/own.xml"
+entry test core.kv -N --output-junit "$folder/own.xml"
+has own.xml earlier
+action ctest 'echo "<testsuite/>" >"$5"'
 entry test core.kv --output-junit "$folder/own.xml" --test-load 4
-has calls "--output-junit $(realpath -m "$folder/own.xml") --test-output-size-passed"
+has own.xml '<testsuite/>'
 has calls '-R ^(core[.]kv)$ --test-load 4'
 action ctest 'echo "<testsuite><testcase name=\"node\"><skipped/><system-out>skipped: no room</system-out></testcase>
   </testsuite>" >"$5"; printf "%s\n" "1/1 Test" "100% tests passed" "Total Test time"'
