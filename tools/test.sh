@@ -145,14 +145,17 @@ run_tests() {
 
 # The first stage needs only a small build, so its results come early.
 run_short_tests() {
-  local stage skipped=()
+  local stage skipped=() empty=0
   for stage in 1 2; do
     select_tests "$stage"
     printf 'Short tests, stage %d of 2\n' "$stage"
     run_tests || exit
     if [[ -e $results ]]; then mapfile -t -O "${#skipped[@]}" skipped < <(records skipped "$results"); fi
+    if grep -qs 'tests="0"' "$results"; then ((++empty)); fi
     printf '\n'
   done
+  # An option such as -E may leave out one stage, but not both.
+  ((empty < 2)) || no_match "$words"
   if ((${#skipped[@]})); then printf '%s\n' "${skipped[@]}"; fi
   awk -F: '$5 == "" { ++left[$2 == "full"] } END {
     print "The short tests leave out:"

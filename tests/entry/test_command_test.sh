@@ -27,6 +27,13 @@ for failing in raft node; do
   is 'exit code' "$code" 8
   lacks out 'leave out'
 done
+action ctest '[[ $* != *raft* ]] || echo "<testsuite tests=\"0\"/>" >"$5"'
+entry test -E core
+is 'exit code' "$code" 0
+action ctest 'echo "<testsuite tests=\"0\"/>" >"$5"'
+entry test -E .
+is 'exit code' "$code" 8
+has err "no test matches '-E .'"
 
 fresh 'a tier ends with ctest'
 action ctest 'echo "Total Test time (real) = 1 sec"; exit 8'
