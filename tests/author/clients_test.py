@@ -3,6 +3,7 @@
 
 import json
 import shutil
+import statistics
 import sys
 
 import ssh_hosts
@@ -116,9 +117,11 @@ class Distant(Case):
         scenario = TWO_CLIENTS | {"nodes": 1}
         here = self.run_until(has_operations(4), scenario, *self.on_hosts(ADDRESSES[2]))
         self.assertRegex(" ".join(here["reasons"]), r"warning: the clients ran in .* \d\d+\.\d ms.*--clients")
-        there = self.run_until(has_operations(4), scenario, *self.on_hosts(ADDRESSES[2]), "--clients", "hosts")
-        self.assertLess(min(latencies_ms(there)), 80)
-        self.assertGreater(max(latencies_ms(here)), 80)
+        there = self.run_until(has_operations(10), scenario, *self.on_hosts(ADDRESSES[2]), "--clients", "hosts")
+        # Only the request's way is certain to count. The reply's way overlaps with the client's thinking.
+        one_way = DELAYS[0][3]
+        self.assertLess(min(latencies_ms(there)), one_way)
+        self.assertGreater(statistics.median(latencies_ms(here)), one_way)
         self.assertNotIn("the clients ran in", " ".join(there["reasons"]))
 
     def test_wrong_clocks_raise_no_false_alarm(self):
