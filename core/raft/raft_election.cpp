@@ -65,7 +65,8 @@ void Raft::start_campaign(Turn& turn) {
   check(!std::holds_alternative<Leader>(role_), "a leader does not campaign");
   if (disk_is_stalled(turn.now) || !may_stand()) {
     // Its vote for itself would not go down, or not count; its higher term would only disturb the
-    // others.
+    // others. Like a candidate it forgets the silent leader, so as not to send clients there.
+    if (leader() != nobody) become_follower(turn, term_, nobody);
     reset_election_timer(turn);
   } else if (config_.pre_vote) {
     become_pre_candidate(turn);

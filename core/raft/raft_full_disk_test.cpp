@@ -65,6 +65,27 @@ TEST_CASE("with a majority of full disks the office stays where it is") {
   CHECK(server.raft.successor() != nobody);
 }
 
+TEST_CASE("among five voters a full leader hands over although it does not reach two of them") {
+  // The other members are silent.
+  const auto hands_over = [](std::vector<NodeId> members, const std::vector<NodeId>& with_room,
+                             const std::vector<NodeId>& full) {
+    Server server = full_leader(std::move(members));
+    for (int beat = 0; beat < 40 && server.raft.successor() == nobody; ++beat) {
+      for (const NodeId member : with_room) server.receive(member, accepted(1, 2));
+      for (const NodeId member : full) server.receive(member, accepted(1, 1));
+      server.ring(server.heartbeat);
+    }
+    CHECK(server.raft.role() == RoleName::leader);
+    return server.raft.successor();
+  };
+  CHECK(hands_over({n1, n2, n3, n4, n5}, {n2, n3}, {}) == n2);
+  CHECK(hands_over({n1, n2, n3, n4, n5}, {n3}, {n2}) == n3);
+  CHECK(hands_over({n1, n2, n3, n4, n5}, {n3, n4}, {n2}) == n3);
+  CHECK(hands_over({n1, n2, n3, n4, n5}, {}, {n2, n3}) == nobody);
+  CHECK(hands_over({n1, n2, n3, n4, n5}, {n4}, {n2, n3}) == nobody);
+  CHECK(hands_over({n1, n2, n3}, {n2}, {}) == nobody);
+}
+
 TEST_CASE("a leader that a bad disk keeps in office makes way if the others could commit") {
   // After every heartbeat, n2 has all entries. The `slow` members gain one in `every` heartbeats.
   const auto role_after = [](std::vector<NodeId> members, const std::vector<NodeId>& slow,

@@ -232,11 +232,19 @@ void Raft::begin_transfer(Turn& turn, std::size_t to) {
 // A leader whose disk is full hands over when a majority of others took an entry since. With fewer
 // no successor could commit either, and this one can still answer reads. So the office goes to no
 // full member, and two of them do not send it back and forth.
+//
+// A silent member may be cut off from this leader alone, so among five or more voters it counts as
+// having room. Among fewer, a single crash would be enough to end the reads as well.
 void Raft::leave_full_disk(Turn& turn) {
   const auto& leader = std::get<Leader>(role_);
   if (!disk_full_ || leader.transfer) return;
+  std::size_t voters = 0;
+  for (std::size_t i = 0; i < members().size(); ++i) voters += electorate_.decides(i) ? 1U : 0U;
   const LogIndex taken = reached([&](std::size_t i) {
-    return i == electorate_.own_place() ? LogIndex{} : leader.members[i].match;
+    if (i == electorate_.own_place()) return LogIndex{};
+    const Progress& member = leader.members[i];
+    const bool may_be_cut_off = voters >= 5 && !answers_heartbeats(member, turn.now, config_);
+    return may_be_cut_off ? leader.trial : member.match;
   });
   const auto to = fittest_member(turn.now);
   if (taken >= leader.trial && to && leader.members[*to].match >= leader.trial)
