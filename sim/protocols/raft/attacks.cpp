@@ -192,9 +192,23 @@ void draw_raft_settings(Sketch& sketch) {
   if (!config.empty()) sketch.scenario["config"] = config;
 }
 
+// A follower is away for so long that its entries are gone, and then catches up from a snapshot.
+// Most other faults are too short for that.
+void draw_long_absence(Sketch& sketch) {
+  const Duration away = sketch.stage.beat * sketch.dice.between(8, 40);
+  const char* const fault = sketch.dice.pick({"crash", "pause", "isolate"});
+  sketch.scenario["faults"].push_back(
+      {{"at", to_text(sketch.calm)}, {fault, "follower"}, {"for", to_text(away)}});
+  sketch.calm = sketch.calm + away;
+}
+
 void draw_raft_ending(Sketch& sketch) {
-  if (!can_lose_a_node(sketch) || !sketch.guarded || !sketch.dice.one_in(3)) return;
+  if (!can_lose_a_node(sketch)) return;
   const Json config = sketch.scenario.value("config", Json::object());
+  if (!sketch.guarded || !sketch.dice.one_in(3)) {
+    if (config.contains("snapshot_bytes") && sketch.dice.one_in(4)) draw_long_absence(sketch);
+    return;
+  }
   const bool all_vote = config.value("raft", config).value("members", 0U) == sketch.stage.nodes;
   if (all_vote && sketch.dice.one_in(2)) return draw_loss_during_changes(sketch);
   draw_lasting_harm(sketch);
@@ -258,13 +272,34 @@ std::vector<FaultKind> raft_survives() {
   return kinds;
 }
 
+// An entry beyond the bound is refused for ever. A cas contains the value that it expects, which
+// appends lengthen throughout the run.
+bool writes_fit(const Workload& load, std::uint64_t max_uncommitted_bytes) {
+  const auto has = [&](std::string_view verb) {
+    return std::ranges::any_of(
+        load.mix, [&](const auto& share) { return share.first == verb && share.second > 0; });
+  };
+  constexpr std::uint64_t appended_bytes = std::uint64_t{1} << 20;
+  const std::uint64_t expected = has("append") && has("cas") ? appended_bytes : 0;
+  return max_uncommitted_bytes >= load.value_bytes + expected + 200;
+}
+
+// A restored cluster has a single voter. It also ends all sessions, so the next write of each
+// client fails, and a script may have no other operation.
+bool goes_on_after_restore(const Scenario& scenario, const Harms& harms) {
+  const auto is_late_read = [&](const Operation& operation) {
+    return operation.verb == "get" && operation.at > harms.last;
+  };
+  const std::vector<Operation>& script = scenario.workload.script;
+  return lost_or_wiped(scenario, harms) == 0 &&
+         (script.empty() || std::ranges::any_of(script, is_late_read));
+}
+
 std::optional<Duration> owes_raft(const Scenario& scenario, const Harms& harms) {
   const RaftSettings settings = raft_settings(scenario);
   if (settings.members != 0 && !voters_keep_majority(scenario, harms, settings.members))
     return std::nullopt;
-  // A restored cluster has a single voter.
-  if (std::any_of(scenario.faults.begin(), scenario.faults.end(), refounds) &&
-      lost_or_wiped(scenario, harms) > 0)
+  if (std::ranges::any_of(scenario.faults, refounds) && !goes_on_after_restore(scenario, harms))
     return std::nullopt;
   const raft::Config& raft = settings.raft;
   // Who was removed and does not know it stands again and again.
@@ -275,9 +310,7 @@ std::optional<Duration> owes_raft(const Scenario& scenario, const Harms& harms) 
   const bool quick = message * 4 + disk * 2 + raft.heartbeat <= raft.election_timeout_low &&
                      message * 2 + disk < spread;
   const bool guarded = raft.pre_vote && raft.sticky && raft.check_quorum;
-  // An entry beyond the bound is refused for ever.
-  const bool fits =
-      raft.max_uncommitted_bytes >= scenario.workload.value_bytes + std::uint64_t{200};
+  const bool fits = writes_fit(scenario.workload, raft.max_uncommitted_bytes);
   if (!quick || !fits || (harms.one_way && !guarded)) return std::nullopt;
   if (harms.bad_disks && (!guarded || !raft.check_disk)) return std::nullopt;
   const auto clients = clients_need(scenario, harms);

@@ -53,7 +53,7 @@ Folded fold(const std::string& protocol) {
 
 TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
   const std::map<std::string, Folded> expected{
-      {"raft", {"b41ba53fc0734580", "9993e51552d41480", "200ba511d227b0d5", "5bfe2b3729826f5f"}},
+      {"raft", {"c414e0c0c7e46687", "21a88bddf16eac08", "190f8cccdb10cd94", "eba3c62c43af1ac5"}},
       {"bully", {"a3194f7144770883", "872cf683aaa16dc9", "194bc85f09be29a4", "b7efbe2f04c1f548"}},
       {"advanced_bully",
        {"fa2ec2193db569e1", "52f6a98a2d254a38", "901ddbf1b7b88abd", "02b17cb6966f74b1"}},

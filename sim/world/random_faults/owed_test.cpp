@@ -89,6 +89,28 @@ TEST_CASE("Raft owes progress beside a bad disk, also if links are cut one way")
   CHECK(owes(stalls + R"(, {"at": "1 s", "cut": {"from": "n1", "to": "n2"}})"));
 }
 
+TEST_CASE("Raft owes no progress with operations that must fail") {
+  const auto owes_with = [](const std::string& load, const std::string& more) {
+    const std::string start = R"({"format": 1, "title": "t", "protocol": "raft", "nodes": 3,
+      "duration": "100 s", "workload": {"clients": 1, )";
+    return owed_within(parse_scenario("owed", start + load + "}, " + more + "}")).has_value();
+  };
+  const std::string small = R"("config": {"max_uncommitted_bytes": "400 B"})";
+  CHECK(owes_with(R"("mix": {"cas": 1, "append": 1})", R"("config": {})"));
+  CHECK(owes_with(R"("mix": {"cas": 1, "put": 1})", small));
+  CHECK(owes_with(R"("mix": {"get": 1, "append": 1})", small));
+  CHECK_FALSE(owes_with(R"("mix": {"cas": 1, "append": 1})", small));
+
+  const std::string restore =
+      R"("config": {"members": 3}, "faults": [{"at": "2 s", "restore": "leader"}])";
+  const std::string put = R"("timeout": "20 s", "script": [
+    {"at": "1 s", "client": "c1", "get": "x"}, {"at": "3 s", "client": "c1", "put": {"x": "1"}})";
+  CHECK(owes_with(R"("think": "10 ms")", restore));
+  CHECK(owes_with(put + "]", R"("config": {"members": 3})"));
+  CHECK_FALSE(owes_with(put + "]", restore));
+  CHECK(owes_with(put + R"(, {"at": "4 s", "client": "c1", "get": "x"}])", restore));
+}
+
 TEST_CASE("progress is owed after changes of members if every set of voters keeps a majority") {
   const std::string change = R"({"at": "1 s", "change_members": {"remove": ["n4", "n5"]}},
                                 {"at": "2 s", "crash": "n1"})";
