@@ -45,7 +45,7 @@ struct SearchEnded {
   }
   friend bool operator==(SearchEnded, SearchEnded) = default;
 };
-// A neighbour's query was dropped: it asks too often, or there is no room to remember one more.
+// A query of `peer`, which may be this one, was dropped: it asks too often, or there is no room.
 struct QueryDropped {
   NodeId peer;
   static constexpr std::string_view name = "query_dropped";

@@ -72,6 +72,7 @@ bool Searches::send_out(Instant now, Open& open, Directory& directory, Out& out)
   open.until = now + (search.strategy == Strategy::ring ? config_.ring_wait * search.ttl
                                                         : config_.answers_within);
   const auto noted = seen_.note(now, open.query, self_, config_.seen_for, config_.seen_capacity);
+  if (noted == Seen::Noted::full) out.push_back(Notify<Notice>{QueryDropped{self_}});
   if (noted != Seen::Noted::first) return false;
   const Query query{.id = open.query,
                     .ttl = search.ttl,

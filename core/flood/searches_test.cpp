@@ -172,6 +172,18 @@ TEST_CASE("what cannot be remembered is not passed on, and what was forgotten ma
   CHECK(step(peer, t1 + seconds(21), from(2, query(1, 2))).size() == 1);
 }
 
+TEST_CASE("a peer reports that it drops a query of its own") {
+  Config config = quiet();
+  config.search.seen_capacity = 1;
+  Flood peer = linked(3, {1, 2}, config);
+  const auto drops = [&](std::uint64_t id) {
+    const Out out = step(peer, t1, request(id, Search{.text = "song.mp3"}));
+    return std::count(out.begin(), out.end(), notify(QueryDropped{NodeId(3)}));
+  };
+  CHECK(drops(1) == 0);
+  CHECK(drops(2) == 1);
+}
+
 TEST_CASE("percolation passes a query on to some") {
   Query some = query(7, 3);
   some.permille = 500;

@@ -115,6 +115,18 @@ Json draw_films(Dice& dice, std::uint32_t nodes, std::uint32_t count) {
   return files;
 }
 
+// All peers but its owner fetch one large file, so that a fault meets a download whichever peer it
+// strikes. The other fetches are mostly short, and few peers take part in them.
+void add_swarm(Dice& dice, std::uint32_t nodes, Duration at, Json& setup) {
+  const std::string owner = draw_peer(dice, nodes);
+  setup["files"].push_back({{"name", "new film"}, {"size", "1 MiB"}, {"on", Json::array({owner})}});
+  for (std::uint32_t n = 1; n <= nodes; ++n) {
+    const std::string node = "n" + std::to_string(n);
+    if (node == owner) continue;
+    setup["orders"].push_back({{"at", to_text(at)}, {"node", node}, {"fetch", "new film"}});
+  }
+}
+
 // Fetches that begin shortly before the faults, so that the faults meet them. Some are cancelled
 // and begun again.
 Json draw_downloads(Sketch& sketch) {
@@ -126,12 +138,15 @@ Json draw_downloads(Sketch& sketch) {
     if (fault.contains("at"))
       moments.push_back(parse_duration(fault["at"].get<std::string>()).value());
   }
+  const auto before_a_fault = [&] {
+    const Duration moment = dice.pick(moments);
+    return std::max(moment - dice.duration(beat / 8, beat), milliseconds(1));
+  };
   const std::uint32_t count = dice.between(2, 5);
   const std::string busy = draw_peer(dice, nodes);
   Json orders = Json::array();
   for (std::uint32_t left = dice.between(4, 16); left > 0; --left) {
-    const Duration moment = dice.pick(moments);
-    Duration at = std::max(moment - dice.duration(beat / 8, beat), milliseconds(1));
+    Duration at = before_a_fault();
     const std::string node = dice.one_in(2) ? busy : draw_peer(dice, nodes);
     const std::string title = "film " + std::to_string(dice.between(1, count));
     const bool cancels = dice.one_in(4);
@@ -141,7 +156,9 @@ Json draw_downloads(Sketch& sketch) {
       at = at + dice.duration(beat / 16, beat * 2);
     }
   }
-  return {{"files", draw_films(dice, nodes, count)}, {"orders", orders}};
+  Json setup = {{"files", draw_films(dice, nodes, count)}, {"orders", orders}};
+  if (!sketch.still && dice.one_in(2)) add_swarm(dice, nodes, before_a_fault(), setup);
+  return setup;
 }
 
 // Links on which a chunk takes from a small part of its timeout to several timeouts, and few slots.

@@ -13,11 +13,11 @@ using flood::Query;
 namespace {
 
 // The query that came was one too many, or a stranger's.
-bool turned_away(const flood::Out& effects) {
-  return std::any_of(effects.begin(), effects.end(), [](const auto& effect) {
+bool turned_away(NodeId from, const flood::Out& effects) {
+  return std::any_of(effects.begin(), effects.end(), [&](const auto& effect) {
     const auto* notify = std::get_if<Notify<flood::Notice>>(&effect);
     const auto* send = std::get_if<Send<flood::Message>>(&effect);
-    return (notify != nullptr && std::holds_alternative<flood::QueryDropped>(notify->notice)) ||
+    return (notify != nullptr && notify->notice == flood::Notice(flood::QueryDropped{from})) ||
            (send != nullptr && std::holds_alternative<flood::Stranger>(send->message));
   });
 }
@@ -55,7 +55,7 @@ void FloodQueries::stepped(Instant now, NodeId node, const flood::Flood& peer, c
   const auto* in = std::get_if<Received<flood::Message>>(&event);
   if (in != nullptr) {
     const auto* query = std::get_if<Query>(&in->message);
-    if (query != nullptr && !peer.directory().away() && !turned_away(effects)) {
+    if (query != nullptr && !peer.directory().away() && !turned_away(in->from, effects)) {
       heard(now, node, in->from, *query, effects);
       const bool rogue = exempt_[in->from.value() - 1] && !exempt_[node.value() - 1];
       if (rogue) came_from_rogue(now, node, in->from, *query, effects);

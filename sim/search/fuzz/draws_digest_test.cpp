@@ -58,7 +58,7 @@ TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
       {"advanced_bully",
        {"fa2ec2193db569e1", "52f6a98a2d254a38", "901ddbf1b7b88abd", "02b17cb6966f74b1"}},
       {"lamport", {"ee6d0b66204fd56d", "7264a241fbbdf1a4", "3c202dd8a7f6ccd7", "115bef333941dcd8"}},
-      {"flood", {"19a90d090f07e9ab", "57f58733f1689b40", "12844a8728e52418", "8dbb961c46ea7e8a"}},
+      {"flood", {"416c01cca9ede356", "80d995c288bc271d", "12844a8728e52418", "58a29a111906c212"}},
   };
   for (const auto& entry : expected) {
     const auto& [protocol, digests] = entry;
