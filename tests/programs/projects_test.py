@@ -25,8 +25,8 @@ def ending(command, nodes=1, **config):
     return without_clients({"command": command, "on_exit": "stay_down", **config}, nodes=nodes, duration="3 s")
 
 
-def exits_well(cases, what, content):
-    run = cases.run(what, content, 0, flags=STRICT)
+def exits_well(cases, what, content, flags=STRICT):
+    run = cases.run(what, content, 0, flags=flags)
     cases.that("exited with code 0" in run.file("trace.ndjson"), f"{what} exits with 0", run.file("trace.ndjson"))
     return run
 
@@ -72,7 +72,13 @@ def modules(cases):
         "node_modules/outer/package.json": '{"dependencies": {"inner": "1"}}', "node_modules/inner/index.js": "",
         "node_modules/outer/index.js": "require('in' + 'ner'); require('undeclared')",
         "node_modules/@scope/last/part.js": "console.log('all')"})
-    log = exits_well(cases, "a Node.js project", ending("node src/server.js")).file("node-logs/n1.log")
+    # Node.js links std::random_device, so a strict run is undecided unless the processor can hide rdrand.
+    hides_rdrand = "cpuid_fault" in pathlib.Path("/proc/cpuinfo").read_text()
+    flags = [flag for flag in STRICT if hides_rdrand or flag != "--strict"]
+    run = exits_well(cases, "a Node.js project", ending("node src/server.js"), flags)
+    others = [line for line in run.text.splitlines() if line.startswith("warning:") and "rdrand" not in line]
+    cases.that(not others, "nothing else in it is unmodelled", run.text)
+    log = run.file("node-logs/n1.log")
     cases.that("all" in log, "it finds all its modules", log)
 
 
