@@ -19,14 +19,23 @@ from run_test import HERE, run_groups, scenario, without_clients  # noqa: E402
 
 PROBE = f"{sys.executable} -S {HERE}/projects_probe.py"
 STRICT = ("--fabric", "loop", "--strict", "--twice")
+DRAW = r"""
+#include <unistd.h>
+#include <cstdio>
+#include <random>
+int main() {
+  for (int turn = 0; turn < 300; ++turn) usleep(1000);
+  std::printf("%u\n", std::random_device()());
+}
+"""
 
 
 def ending(command, nodes=1, **config):
     return without_clients({"command": command, "on_exit": "stay_down", **config}, nodes=nodes, duration="3 s")
 
 
-def exits_well(cases, what, content, flags=STRICT):
-    run = cases.run(what, content, 0, flags=flags)
+def exits_well(cases, what, content):
+    run = cases.run(what, content, 0, flags=STRICT)
     cases.that("exited with code 0" in run.file("trace.ndjson"), f"{what} exits with 0", run.file("trace.ndjson"))
     return run
 
@@ -37,6 +46,19 @@ def calls(cases):
     subprocess.run(["cc", "-O2", "-pthread", "-o", cases.folder / "polling", HERE / "projects_polling.c"], check=True)
     log = exits_well(cases, "a thread that polls", ending("./polling")).file("node-logs/n1.log")
     cases.equal(log.count("turn"), 3, "it sees every change", log)
+
+
+def random_device(cases):
+    """Only a processor that can trap cpuid hides rdrand. Elsewhere, the users of rdrand cause a warning."""
+    exits_well(cases, "OpenSSL", ending(f"{sys.executable} -c 'import asyncio, ssl; ssl.RAND_bytes(8)'"))
+    hides_rdrand = "cpuid_fault" in pathlib.Path("/proc/cpuinfo").read_text()
+    (cases.folder / "draw.cpp").write_text(DRAW)
+    for what, flags in (("std::random_device", ()), ("the same, static and stripped", ("-static", "-s"))):
+        subprocess.run(["c++", *flags, "-o", "draw", "draw.cpp"], cwd=cases.folder, check=True)
+        if hides_rdrand:
+            exits_well(cases, what, ending("./draw"))
+        else:
+            cases.run(what, ending("./draw"), 0, "uses std::random_device")
 
 
 def host_names(cases):
@@ -72,13 +94,7 @@ def modules(cases):
         "node_modules/outer/package.json": '{"dependencies": {"inner": "1"}}', "node_modules/inner/index.js": "",
         "node_modules/outer/index.js": "require('in' + 'ner'); require('undeclared')",
         "node_modules/@scope/last/part.js": "console.log('all')"})
-    # Node.js links std::random_device, so a strict run is undecided unless the processor can hide rdrand.
-    hides_rdrand = "cpuid_fault" in pathlib.Path("/proc/cpuinfo").read_text()
-    flags = [flag for flag in STRICT if hides_rdrand or flag != "--strict"]
-    run = exits_well(cases, "a Node.js project", ending("node src/server.js"), flags)
-    others = [line for line in run.text.splitlines() if line.startswith("warning:") and "rdrand" not in line]
-    cases.that(not others, "nothing else in it is unmodelled", run.text)
-    log = run.file("node-logs/n1.log")
+    log = exits_well(cases, "a Node.js project", ending("node src/server.js")).file("node-logs/n1.log")
     cases.that("all" in log, "it finds all its modules", log)
 
 
@@ -118,4 +134,4 @@ def remains(cases):
 
 
 if __name__ == "__main__":
-    sys.exit(run_groups(pathlib.Path(__file__).name, calls, host_names, modules, crashes, remains))
+    sys.exit(run_groups(pathlib.Path(__file__).name, calls, random_device, host_names, modules, crashes, remains))

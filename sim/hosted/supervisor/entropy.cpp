@@ -31,18 +31,24 @@ bool may_contain(const std::string& path, std::string_view text) {
   return found;
 }
 
-// Whether any code of the process, apart from the standard library, names std::random_device.
-bool maps_random_device(const Thread& thread) {
+// Whether any file of the process's code, apart from the C++ standard library, contains the text.
+bool maps_text(const Thread& thread, std::string_view text) {
   const std::string maps = thread.proc_file("maps");
   for (std::size_t place = 0; (place = maps.find(" r-xp ", place)) != std::string::npos;) {
     const std::size_t start = maps.find_first_of("/\n", place);
     place = maps.find('\n', start);
     const std::string path = maps.substr(start, place - start);
-    if (!path.empty() && path.find("/libstdc++.") == std::string::npos &&
-        may_contain(path, "random_device"))
+    if (!path.empty() && path.find("/libstdc++.") == std::string::npos && may_contain(path, text))
       return true;
   }
   return false;
+}
+
+// Looks for libstdc++'s symbols, and for its error message, which a stripped static program keeps.
+// The bare name would also match OpenSSL's RAND_keep_random_devices_open.
+bool uses_random_device(const Thread& thread) {
+  return maps_text(thread, "St13random_device") ||
+         maps_text(thread, "random_device::random_device(");
 }
 
 }  // namespace
@@ -94,12 +100,13 @@ bool Entropy::end_cpuid_trap(Thread& thread) {
   ThreadGroup& group = *thread.group;
   if (group.sees_rdrand && ++group.early_calls % (calls_of_a_start / 4) == 0) {
     group.sees_rdrand = group.early_calls < calls_of_a_start;
-    if (maps_random_device(thread))
+    if (uses_random_device(thread))
       jobs_.report("uses std::random_device, whose rdrand this host's processor cannot hide");
   }
   if (!thread.traps_cpuid || group.has_random_device == true) return false;
   if (++group.early_calls < calls_of_a_start) return false;
-  if (!group.has_random_device) group.has_random_device = maps_random_device(thread);
+  // A loose match is enough here, because a needless trap costs only time.
+  if (!group.has_random_device) group.has_random_device = maps_text(thread, "random_device");
   if (*group.has_random_device) return false;
   Registers call = thread.call;
   call.orig_rax = SYS_arch_prctl;
