@@ -16,9 +16,6 @@ majority. Each campaign has its own range of seeds. A mutant is *killed* when a 
 The seed columns count the seeds up to the first finding, as the median and the worst case over the campaigns. `>` means
 that a campaign ended without a finding. The times are medians for one campaign, in simulated and wall-clock seconds.
 The last three columns describe the first finding after `lockstep shrink`.
-
-A row without a wall-clock time was measured with one worker, on a build in which the patched files were not fully
-optimised. That changes the speed, but not the seed of the first finding. These findings were not shrunk.
 """
 
 

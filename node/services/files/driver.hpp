@@ -42,7 +42,7 @@ class FilesDriver final : public ServiceDriver<flood::Flood> {
     std::uint64_t chunks_received = 0, bytes_received = 0, false_chunks = 0;
     std::uint64_t lost = 0;  // times that a chunk found no room in the shared folder
     std::uint64_t finished = 0, dropped_sources = 0;
-    std::uint64_t queries = 0, dropped_queries = 0;  // started here; of neighbours
+    std::uint64_t queries = 0, dropped_queries = 0;  // started here; from any node
     std::uint64_t syncs = 0;
   };
 

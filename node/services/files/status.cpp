@@ -174,7 +174,8 @@ void FilesApi::add_metrics(Exposition& out) const {
       found_);
   add("counter", "lockstep_files_queries_total", "Queries started by this member.", counts.queries);
   add("counter", "lockstep_files_dropped_queries_total",
-      "Queries from neighbours dropped because there were too many.", counts.dropped_queries);
+      "Queries dropped because there were too many, including those of this node.",
+      counts.dropped_queries);
   add("counter", "lockstep_files_sent_bytes_total", "Bytes of files sent to other members.",
       counts.bytes_sent);
   add("counter", "lockstep_files_received_bytes_total", "Bytes of files received and verified.",
