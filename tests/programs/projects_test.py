@@ -58,7 +58,7 @@ def random_device(cases):
         if hides_rdrand:
             exits_well(cases, what, ending("./draw"))
         else:
-            cases.run(what, ending("./draw"), 0, "uses std::random_device")
+            cases.run(what, ending("./draw"), 0, "links std::random_device")
 
 
 def host_names(cases):

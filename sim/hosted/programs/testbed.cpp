@@ -269,7 +269,7 @@ void Testbed::amend(Outcome& outcome) const {
   if (!calm_since_ || ended_strikes_ == 0) outcome.checks.remove(restart_rule);
   if (const std::string text = recorder_.unmodelled_text(); !text.empty())
     outcome.checks.skipped("the effect of unmodelled behaviour", text,
-                           "see the limits in docs/reference/programs.md");
+                           "see the limits in docs/reference/program_model.md");
   for (const auto& [predicate, machines] : recorder_.unmodelled_predicates())
     outcome.protocol_warnings.push_back("a program " + predicate);
   if (!supervisor::can_fix_addresses())

@@ -31,24 +31,25 @@ bool may_contain(const std::string& path, std::string_view text) {
   return found;
 }
 
-// Whether any file of the process's code, apart from the C++ standard library, contains the text.
-bool maps_text(const Thread& thread, std::string_view text) {
+// The files from which the process has mapped code, apart from the C++ standard library.
+std::vector<std::string> code_files(const Thread& thread) {
+  std::vector<std::string> files;
   const std::string maps = thread.proc_file("maps");
   for (std::size_t place = 0; (place = maps.find(" r-xp ", place)) != std::string::npos;) {
     const std::size_t start = maps.find_first_of("/\n", place);
     place = maps.find('\n', start);
-    const std::string path = maps.substr(start, place - start);
-    if (!path.empty() && path.find("/libstdc++.") == std::string::npos && may_contain(path, text))
-      return true;
+    std::string path = maps.substr(start, place - start);
+    if (!path.empty() && path.find("/libstdc++.") == std::string::npos)
+      files.push_back(std::move(path));
   }
-  return false;
+  return files;
 }
 
-// Looks for libstdc++'s symbols, and for its error message, which a stripped static program keeps.
-// The bare name would also match OpenSSL's RAND_keep_random_devices_open.
-bool uses_random_device(const Thread& thread) {
-  return maps_text(thread, "St13random_device") ||
-         maps_text(thread, "random_device::random_device(");
+// A loose match is enough to keep the trap of cpuid, because a needless trap costs only time.
+bool may_link_random_device(const Thread& thread) {
+  return std::ranges::any_of(code_files(thread), [](const std::string& path) {
+    return may_contain(path, "random_device");
+  });
 }
 
 }  // namespace
@@ -94,19 +95,31 @@ void Entropy::hide_random_instructions(Thread& thread) {
   group.sees_rdrand = !group.is_go && !thread.traps_cpuid;
 }
 
+// Looks for the symbols of libstdc++, and for its error message, which a stripped static program
+// keeps. The bare name would also match OpenSSL's RAND_keep_random_devices_open.
+bool Entropy::links_random_device(const Thread& thread) {
+  return std::ranges::any_of(code_files(thread), [&](const std::string& path) {
+    const auto [known, is_new] = file_has_random_device_.try_emplace(path);
+    if (is_new) {
+      known->second = may_contain(path, "St13random_device") ||
+                      may_contain(path, "random_device::random_device(");
+    }
+    return known->second;
+  });
+}
+
 // In a virtual machine the trap nearly doubles the cost of every stop, and programs ask cpuid when
 // they start. Returns true if it has ended the trap, after which the thread repeats its call.
 bool Entropy::end_cpuid_trap(Thread& thread) {
   ThreadGroup& group = *thread.group;
   if (group.sees_rdrand && ++group.early_calls % (calls_of_a_start / 4) == 0) {
     group.sees_rdrand = group.early_calls < calls_of_a_start;
-    if (uses_random_device(thread))
-      jobs_.report("uses std::random_device, whose rdrand this host's processor cannot hide");
+    if (links_random_device(thread))
+      jobs_.report("links std::random_device, whose rdrand this host's processor cannot hide");
   }
   if (!thread.traps_cpuid || group.has_random_device == true) return false;
   if (++group.early_calls < calls_of_a_start) return false;
-  // A loose match is enough here, because a needless trap costs only time.
-  if (!group.has_random_device) group.has_random_device = maps_text(thread, "random_device");
+  if (!group.has_random_device) group.has_random_device = may_link_random_device(thread);
   if (*group.has_random_device) return false;
   Registers call = thread.call;
   call.orig_rax = SYS_arch_prctl;

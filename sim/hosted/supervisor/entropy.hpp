@@ -4,6 +4,7 @@
 
 #include <array>
 #include <map>
+#include <string>
 #include <utility>
 
 #include "sim/hosted/supervisor/program_state.hpp"
@@ -23,10 +24,12 @@ class Entropy {
 
  private:
   void identify_processor(Registers& registers);
+  bool links_random_device(const Thread& thread);
 
   Jobs& jobs_;
   Random entropy_;
   std::map<std::pair<unsigned, unsigned>, std::array<unsigned, 4>> processor_leaves_;
+  std::map<std::string, bool> file_has_random_device_;
 };
 
 }  // namespace lockstep::sim::supervisor
