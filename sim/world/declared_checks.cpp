@@ -49,6 +49,10 @@ class RuleLister {
     if (ending_ != RunEnding::scheduled && !scenario_.expect.recovers_within)
       return checks_.skipped(rule, "the scenario sets no deadline", "set expect.recovers_within");
     if (skip_if_cut_short(rule)) return;
+    if (rule == "follower left behind" && quiet_.steady_leader && scenario_.workload.clients == 0) {
+      return checks_.skipped(rule, "no client wrote after the cluster had recovered",
+                             "add a workload");
+    }
     checks_.skipped(rule, "the run did not stay free of faults and message loss for long enough",
                     "end all faults with 'heal', and let the run go on for longer than "
                     "expect.recovers_within");

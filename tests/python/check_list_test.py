@@ -180,6 +180,10 @@ class Consumers(Project):
         self.assertEqual(unjudged(summary(protocol="raft", faults=slow,
                                           expect={"recovers_within": "1 s", "steady": True})),
                          {"steady leader", "follower left behind"})
+        steady = {"protocol": "raft", "expect": {"recovers_within": "1 s", "steady": True}}
+        self.assertEqual([(check["name"], check["remedy"]) for check in summary(**steady) if not check["judged"]],
+                         [("follower left behind", "add a workload")])
+        self.assertEqual(unjudged(summary(**steady, workload={"clients": 1})), set())
 
 
 STALLING = """

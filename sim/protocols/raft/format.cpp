@@ -146,9 +146,7 @@ RaftSettings read_raft_config(Reader& config, std::uint32_t nodes) {
     config.fail("named", "with \"named\": false all nodes start as members; leave 'members' out");
   if (!settings.named) settings.members = nodes;
   if (settings.raft.leases && settings.members == 0)
-    config.fail("reads",
-                "leases need the membership to be stored in the log; set the number of members "
-                "with 'members'");
+    config.fail("reads", "leases require 'members'; set it to the number of initial voters");
   config.finish();
   return settings;
 }
