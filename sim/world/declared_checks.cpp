@@ -143,6 +143,7 @@ void conclude_checks(const Scenario& scenario, Outcome& outcome) {
     if (outcome.checks.entries().contains(violation.rule)) outcome.checks.judged(violation.rule);
   }
   waive_checks(scenario, outcome.checks);
+  for (std::string& line : outcome.remarks.lines()) outcome.reasons.push_back(std::move(line));
   for (std::string& line : outcome.checks.warnings()) {
     // A gap that has made the run undecided is among the reasons already.
     const auto is_same = [&](const std::string& reason) {

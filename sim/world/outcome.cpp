@@ -22,4 +22,8 @@ double Outcome::figure(std::string_view name) const {
   return *found;
 }
 
+bool Outcome::is_lower_bound(std::string_view name) const {
+  return std::ranges::find(lower_bounds, name) != lower_bounds.end();
+}
+
 }  // namespace lockstep::sim

@@ -13,6 +13,7 @@
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/check_list.hpp"
 #include "sim/world/message_account.hpp"
+#include "sim/world/remarks.hpp"
 #include "sim/world/trace/step.hpp"
 
 namespace lockstep::hosted {
@@ -74,9 +75,14 @@ struct Outcome {
   std::string composed = {};
   // The operations of a user's service that a script or a walk gave directly to its nodes.
   std::vector<HistoryOperation> node_history = {};
+  Remarks remarks = {};  // conclude_checks() also adds their lines to the reasons
+  // The figures that include an interval or an operation that was still open at the end of the run.
+  // Their true values may be higher, so they satisfy no upper limit.
+  std::vector<std::string> lower_bounds = {};
 
   [[nodiscard]] std::optional<double> find_figure(std::string_view name) const;
   [[nodiscard]] double figure(std::string_view name) const;  // asserts that there is one
+  [[nodiscard]] bool is_lower_bound(std::string_view name) const;
 };
 
 using Listener = std::function<void(TraceLine&&)>;
