@@ -15,10 +15,10 @@
 #include "sim/world/declared_checks.hpp"
 #include "sim/world/evidence.hpp"
 #include "sim/world/ignored_violations.hpp"
+#include "sim/world/relapse.hpp"
 #include "sim/world/run_check.hpp"
 #include "sim/world/stalls.hpp"
 #include "sim/world/verdict.hpp"
-#include "sim/world/workload/window.hpp"
 
 namespace lockstep::processes {
 namespace {
@@ -88,6 +88,7 @@ sim::Outcome ProcessWorld::run() {
 void ProcessWorld::tick() {
   if (over_) return;
   cluster_.look_for_dead();
+  follow_service();
   look_for_agreement();
   look_at_states();
   cluster_.ask();
@@ -113,10 +114,18 @@ void ProcessWorld::look_at_states() {
     claims_.changed(clock_.now(), change);
 }
 
+void ProcessWorld::follow_service() {
+  sim::Channels& channels = network_.channels();
+  const bool serves = protocol_->serves(channels.links().groups_of(answering()), channels.links());
+  timeline_.note(clock_.now(), {.has_leader = serves, .serves = serves});
+  recovery_.note_service(serves, clock_.now(), channels.counts.last_loss);
+}
+
 // Where no client waits, agreement is what recovery means, of everybody as it was after the last
 // fault.
 void ProcessWorld::look_for_agreement() {
-  if (recovery_.waiting_since || recovery_.recovered || recovery_.agreed) return;
+  if (recovery_.waiting_since || recovery_.recovered || recovery_.agreed || recovery_.outage_since)
+    return;
   const sim::EndpointSet live = answering();
   for (const std::uint32_t n : live) {
     if (cluster_[n].status().at < recovery_.calm_since) return;
@@ -145,6 +154,7 @@ sim::Outcome ProcessWorld::judge() {
   violations.insert(violations.end(), cluster_.violations().begin(), cluster_.violations().end());
 
   recovery_.finished();
+  sim::note_final_stall(scenario_, history, ended_, recovery_);
   if (!stopped_early_) {
     sim::Channels& channels = network_.channels();
     sim::judge_recovery(scenario_.expect, recovery_, ended_, violations, outcome);
@@ -153,15 +163,15 @@ sim::Outcome ProcessWorld::judge() {
                       {recovery_.calm_since, ended_, channels.counts.last_loss,
                        !faults_.is_even() || !channels.links().untouched(), true},
                       violations, outcome);
+    sim::judge_relapses(scenario_.expect, recovery_, ended_, violations, outcome);
   }
   for (auto& violation : claims_.take()) violations.push_back(std::move(violation));
   claims_.doubt(ended_, outcome);
   outcome.figures.emplace_back("recovery_ms", sim::recovery_ms(recovery_));
   outcome.figures.insert(outcome.figures.end(), seen.figures.begin(), seen.figures.end());
-  if (scenario_.workload.clients > 0) {
-    sim::add_client_figures(history, ended_, outcome.figures);
-    sim::add_window_figures(scenario_.workload, history, ended_, outcome.figures);
-  }
+  protocol_->complete_figures(ended_, timeline_, outcome);
+  if (scenario_.workload.clients > 0)
+    sim::add_client_figures(scenario_.workload, history, ended_, timeline_.down_since(), outcome);
   sim::name_instants(scenario_, outcome);
   sim::judge_claims(real_claims(scenario_.expect.claims, *protocol_, history), history, witnesses,
                     ended_, violations, outcome);

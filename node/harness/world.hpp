@@ -37,6 +37,7 @@ class ProcessWorld {
   void look_at_states();
   [[nodiscard]] sim::EndpointSet answering();
   void list_checks(sim::Outcome& outcome) const;
+  void follow_service();
   void look_for_agreement();
   [[nodiscard]] bool stable_for_long_enough() const;
   [[nodiscard]] sim::Outcome judge();
@@ -51,6 +52,7 @@ class ProcessWorld {
   Cluster cluster_;
   ClientNetwork network_;
   sim::Recovery recovery_;
+  sim::ServiceTimeline timeline_;
   Faults faults_;
   Clients clients_;
   sim::RunCheck claims_{scenario_, protocol_->fields()};

@@ -127,6 +127,29 @@ class SessionWatch : public sim::PlainWatch {
   bool settled(const Cluster& cluster) {
     return !unsettled(now_, cluster) && run_.notices.has_recovered(cluster.groups);
   }
+  // The quorums of a user's protocol are unknown, and its liveness conditions may excuse a
+  // minority. Without a majority, it therefore serves only if it shows the leader that it declares.
+  [[nodiscard]] sim::ServiceState service(const Cluster& cluster) const {
+    const auto leads = [this](std::uint32_t n) { return sim::plays(roles_[n], "leader"); };
+    sim::ServiceState state = sim::service_without_quorum(cluster.groups, leads);
+    if (!has_majority(cluster) && sim::has_role(*run_.options.scenario->format, "leader"))
+      state.serves = state.has_leader;
+    state.serves = state.serves && run_.notices.can_progress_in(cluster.groups);
+    return state;
+  }
+  [[nodiscard]] static std::uint64_t service_changes() { return 0; }
+  void complete_figures(Instant, const sim::ServiceTimeline& timeline,
+                        sim::Outcome& outcome) const {
+    static constexpr sim::RemarkKind recovery_in_minority{"recovery_in_minority"};
+    const sim::Scenario& scenario = *run_.options.scenario;
+    if (ends_with_majority_ || timeline.down_since() || !description_.fuzzing.needs_majority ||
+        !scenario.expect.recovers_within || scenario.workload.clients > 0)
+      return;
+    outcome.remarks.add(recovery_in_minority,
+                        "the run ends without a connected majority, so a liveness condition that "
+                        "excuses minorities says nothing about recovery; restart or reconnect the "
+                        "nodes, or set needs_majority to false in the fuzzer settings");
+  }
   void judge_quiet(Instant now, const Cluster& cluster) {
     // Like any request, an operation may unsettle the nodes until `recovers_within` has passed.
     const sim::Scenario& scenario = *run_.options.scenario;
@@ -139,6 +162,7 @@ class SessionWatch : public sim::PlainWatch {
   }
   void finished(Instant now, const Cluster& cluster) {
     run_.notices.finished(cluster.groups);
+    ends_with_majority_ = has_majority(cluster);
     for (std::uint32_t node = 0; run_.service_checker && node < cluster.machines.size(); ++node) {
       if (cluster.machines[node] == nullptr) run_.service_checker->ends_down(NodeId(node + 1));
     }
@@ -177,6 +201,11 @@ class SessionWatch : public sim::PlainWatch {
   }
 
  private:
+  // With several kinds of node, a majority of all nodes means nothing.
+  [[nodiscard]] bool has_majority(const Cluster& cluster) const {
+    const sim::Scenario& scenario = *run_.options.scenario;
+    return !scenario.kinds.empty() || 2 * sim::largest_group_size(cluster.groups) > scenario.nodes;
+  }
   template <class Call>
   void notify(Instant now, NodeId node, const Call& call) {
     now_ = now;
@@ -224,6 +253,7 @@ class SessionWatch : public sim::PlainWatch {
   Instant now_, leader_since_;
   NodeId node_, leader_;
   std::optional<Instant> latest_client_request_;
+  bool ends_with_majority_ = true;
 };
 
 // A fork of the run's session, as the watch that the exhaustive search copies.

@@ -33,8 +33,8 @@ const FigureSpecs& world_figures() {
       {"recovery_ms", duration,
        "Time from the last start or end of a fault (without faults, from the start of the run) to "
        "the first successful response to a later request or, if there are no requests, until the "
-       "nodes agree and have made the progress that a Byzantine protocol declares; no value if "
-       "neither happens"}};
+       "cluster serves, its nodes agree, and they have made the progress that a Byzantine protocol "
+       "declares; no value if neither happens, or if the run ends in an outage"}};
   return figures;
 }
 
@@ -46,16 +46,20 @@ const FigureSpecs& client_figures() {
       {"operations_unknown", count,
        "Operations that the client abandoned or that were still pending at the end"},
       {"throughput_per_s", rate, "`operations_ok` divided by the duration of the run"},
-      {"latency_p50_ms", duration, "Median time from request to response of successful operations"},
-      {"latency_p90_ms", duration, "90th percentile of the latency of successful operations"},
-      {"latency_p99_ms", duration, "99th percentile of the latency of successful operations"},
-      {"latency_max_ms", duration, "Latency of the slowest successful operation"},
+      {"latency_p50_ms", duration,
+       "Median time from request to response of successful and overdue operations"},
+      {"latency_p90_ms", duration,
+       "90th percentile of the latency of successful and overdue operations"},
+      {"latency_p99_ms", duration,
+       "99th percentile of the latency of successful and overdue operations"},
+      {"latency_max_ms", duration, "Latency of the slowest successful or overdue operation"},
       {"availability", share,
        "Fraction of the clients' time in which they were served. Each operation covers the time "
        "until its client's next operation, and counts as served if it succeeded within "
        "`workload.timeout`"},
-      {"success_share", share, "Fraction of the finished operations that succeeded"},
-      {"latency_p999_ms", duration, "99.9th percentile of the latency of successful operations"}};
+      {"success_share", share, "Fraction of the finished and overdue operations that succeeded"},
+      {"latency_p999_ms", duration,
+       "99.9th percentile of the latency of successful and overdue operations"}};
   return figures;
 }
 
@@ -63,7 +67,8 @@ const FigureSpecs& window_figures() {
   using enum FigureKind;
   static const FigureSpecs figures{
       {"window_operations_ok", count, "Operations that succeeded in the measured window"},
-      {"window_operations_not_ok", count, "Operations that failed or were abandoned in the window"},
+      {"window_operations_not_ok", count,
+       "Operations that failed or were abandoned in the window, or were overdue from its end on"},
       {"window_offered_per_s", rate,
        "Operations that started in the window, divided by its length"},
       {"window_throughput_per_s", rate,
@@ -82,10 +87,12 @@ const FigureSpecs& leader_figures() {
   using enum FigureKind;
   static const FigureSpecs figures{
       {"failover_ms", duration,
-       "Longest time from the crash or step-down of the only leader until a node became leader; no "
-       "value if that never happened"},
+       "Longest time from the loss of the leader, by a crash, a pause, a step-down or the loss of "
+       "its quorum, until a leader was elected; no value if no leader was replaced or is missing "
+       "at the end"},
       {"leaderless_ms", duration,
-       "Total time in which no node considered itself leader, including the start of the run"}};
+       "Total time without a running leader that reaches its quorum, including the start of the "
+       "run"}};
   return figures;
 }
 

@@ -28,6 +28,12 @@ void DiskMeters::crashed(std::uint32_t node, Instant now) {
 }
 
 void DiskMeters::finish(Instant now) {
+  for (MeteredDisk& disk : disks_) {
+    // Writes behind a sync of the usual length say nothing, unlike those behind a stalled one.
+    if (disk.waiting > 0 && disk.syncing_since && now - *disk.syncing_since > longest_sync_ * 2)
+      disk.meter->count_open(disk.oldest, disk.waiting, total_wait_ns(disk, now),
+                             now - disk.oldest);
+  }
   for (MeteredDisk& disk : disks_) end_sync(disk, now);
 }
 
@@ -36,17 +42,20 @@ void DiskMeters::add_write(MeteredDisk& disk, Instant now) {
   disk.after_oldest = disk.after_oldest + (now - disk.oldest);
 }
 
+double DiskMeters::total_wait_ns(const MeteredDisk& disk, Instant now) {
+  return static_cast<double>((now - disk.oldest).ns()) * static_cast<double>(disk.waiting) -
+         static_cast<double>(disk.after_oldest.ns());
+}
+
 void DiskMeters::begin_sync(MeteredDisk& disk, Instant now, Duration writing) {
   if (disk.waiting == 0) add_write(disk, now);  // the write that found the disk idle
-  const Duration longest = now - disk.oldest;
-  const double total_ns = static_cast<double>(longest.ns()) * static_cast<double>(disk.waiting) -
-                          static_cast<double>(disk.after_oldest.ns());
-  disk.meter->count(now, disk.waiting, total_ns, longest);
+  disk.meter->count(now, disk.waiting, total_wait_ns(disk, now), now - disk.oldest);
   disk = {disk.meter, now, writing};
 }
 
 void DiskMeters::end_sync(MeteredDisk& disk, Instant now) {
   if (!disk.syncing_since) return;
+  longest_sync_ = std::max(longest_sync_, now - *disk.syncing_since);
   const Instant written = std::min(now, *disk.syncing_since + disk.writing);
   disk.meter->work(*disk.syncing_since, written);
   disk.meter->occupy(written, now);

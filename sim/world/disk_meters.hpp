@@ -42,9 +42,11 @@ class DiskMeters {
   };
   static void add_write(MeteredDisk& disk, Instant now);
   static void begin_sync(MeteredDisk& disk, Instant now, Duration writing);
-  static void end_sync(MeteredDisk& disk, Instant now);
+  static double total_wait_ns(const MeteredDisk& disk, Instant now);
+  void end_sync(MeteredDisk& disk, Instant now);
 
   std::vector<MeteredDisk> disks_;
+  Duration longest_sync_;  // that has ended
 };
 
 }  // namespace lockstep::sim

@@ -17,6 +17,7 @@
 #include "sim/scenario/byzantine_declaration.hpp"
 #include "sim/world/channels.hpp"
 #include "sim/world/encoded_machine.hpp"
+#include "sim/world/serving.hpp"
 #include "sim/world/simulated.hpp"
 
 namespace lockstep::sim {
@@ -234,6 +235,21 @@ LOCKSTEP_HOOK(
 template <class P>
 concept list_checks = requires {
   &P::Watch::list_checks;
+};
+
+// When the cluster serves (serving.hpp). The simulator asks again after a fault, a start or a
+// change of leader, and whenever Watch::service_changes() returns another number. Without this
+// hook, the answer is that of service_without_quorum(). It is not listed either.
+template <class P>
+concept service = requires(typename P::Watch& watch, const Cluster<typename P::Machine>& cluster) {
+  { watch.service(cluster) } -> std::same_as<ServiceState>;
+  { watch.service_changes() } -> std::same_as<std::uint64_t>;
+};
+// Corrects the figures for what is still open at the end of the run. It is not listed either.
+template <class P>
+concept complete_figures = requires(typename P::Watch& watch, const ServiceTimeline& timeline,
+                                    Outcome& outcome) {
+  watch.complete_figures(Instant(), timeline, outcome);
 };
 
 LOCKSTEP_OVERRIDE(started, template started<int>);

@@ -23,6 +23,7 @@ template <class Machine>
 struct Cluster {
   std::vector<const Machine*> machines;  // by place; null while down
   std::vector<EndpointSet> groups;       // of the live nodes, by who reaches whom
+  const Links* links = nullptr;          // null: every node reaches the others of its group
 };
 
 template <class Machine>
@@ -118,6 +119,7 @@ class Nodes {
       if (up) live.push_back(n);
     }
     view.groups = links.groups_of(live);
+    view.links = &links;
     return view;
   }
 

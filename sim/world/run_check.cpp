@@ -37,11 +37,14 @@ std::string unlike_answers(const AnswerClaim& claim, const std::vector<HistoryOp
 }
 
 void judge_number(const std::string& what, double number, const Limit& limit, Instant now,
-                  std::vector<Violation>& violations) {
-  if (limit.admits(number)) return;
-  violations.push_back(
-      {"expected figure",
-       what + " is " + figure_text(number) + ", but is expected to be " + limit.text, nobody, now});
+                  std::vector<Violation>& violations, bool is_lower_bound = false) {
+  if (is_lower_bound ? limit.admits_at_least(number) : limit.admits(number)) return;
+  const std::string found = is_lower_bound
+                                ? "at least " + figure_text(number) + " (still open at the end)"
+                                : figure_text(number);
+  violations.push_back({"expected figure",
+                        what + " is " + found + ", but is expected to be " + limit.text, nobody,
+                        now});
 }
 
 }  // namespace
@@ -84,13 +87,13 @@ void RunCheck::judge_wait(Instant now, Recovery recovery) {
   const auto& bound = claims_.recovers_each_within;
   if (!bound || !majority_ || !unrecovered_) return unrecovered_.reset();
   recovery.finished();
-  waited_ = waited_ + recovery.waited(now);
+  waited_ = std::max(waited_ + recovery.waited(now), recovery.longest_relapse(now).length);
   if (waited_ > *bound)
     found_.push_back({"expected recovery",
                       "no progress within " + to_text(*bound) + " of " + to_text(*unrecovered_) +
                           ", when a fault started or ended",
                       nobody, now});
-  if (waited_ > *bound || recovery.recovered) unrecovered_.reset();
+  if (waited_ > *bound || (recovery.recovered && !recovery.outage_since)) unrecovered_.reset();
 }
 
 void RunCheck::ends(Instant now, const Recovery& recovery) {
@@ -99,7 +102,13 @@ void RunCheck::ends(Instant now, const Recovery& recovery) {
     const auto& [kind, limit] = claims_.messages[i];
     judge_number("the number of " + kind, sent_[i], limit, now, found_);
   }
+  const std::optional<Instant> unrecovered = unrecovered_;
   judge_wait(now, recovery);
+  // No deadline runs without a majority, but a cluster that ends in such an outage has not met one.
+  Recovery finished = recovery;
+  finished.finished();
+  if (claims_.recovers_each_within && !majority_ && (!finished.recovered || finished.outage_since))
+    without_majority_ = unrecovered.value_or(recovery.calm_since);
 }
 
 void RunCheck::doubt(Instant ended, Outcome& outcome) const {
@@ -111,6 +120,14 @@ void RunCheck::doubt(Instant ended, Outcome& outcome) const {
   };
   for (const StateCheck& state : states_) {
     if (!state.is_reached(ended)) too_short("expect.states", state.text());
+  }
+  if (without_majority_) {
+    const std::string cause = "the run ends without a connected majority after the fault at " +
+                              to_text(*without_majority_);
+    const char* const remedy = "restart or reconnect the nodes before the end";
+    outcome.checks.skipped("expect.recovers_each_within", cause, remedy);
+    if (outcome.verdict == RunVerdict::pass) outcome.verdict = RunVerdict::undecided;
+    outcome.reasons.push_back(not_checked_text({"expect.recovers_each_within"}, cause, remedy));
   }
   if (unrecovered_)
     too_short("expect.recovers_each_within",
@@ -140,7 +157,7 @@ void judge_claims(const RunClaims& claims, const std::vector<HistoryOperation>& 
                   std::vector<Violation>& violations, Outcome& outcome) {
   for (const auto& [name, limit] : claims.figures) {
     if (const auto figure = outcome.find_figure(name))
-      judge_number(name, *figure, limit, now, violations);
+      judge_number(name, *figure, limit, now, violations, outcome.is_lower_bound(name));
     else
       outcome.checks.skipped("expect.figures " + name, not_observable_reason,
                              not_observable_remedy);

@@ -44,6 +44,7 @@ class RunCheck {
   Duration waited_;                     // from there to the latest
   bool majority_ = true;
   std::vector<Violation> found_;
+  std::optional<Instant> without_majority_;  // the fault from which the run never recovered
 };
 
 // Of a scenario's "expect", the claim alone that a violation speaks of.

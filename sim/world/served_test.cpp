@@ -33,12 +33,16 @@ Served shares(const History& history) {
 double served_by_the_clock(const History& history, std::int64_t end_ms) {
   std::map<NodeId, const HistoryOperation*> newest;
   double served = 0, all = 0;
+  const bool has_success = std::ranges::count(history, ok, &HistoryOperation::outcome) > 0;
   auto next = history.begin();
   for (std::int64_t ms = 0; ms < end_ms; ++ms) {
     for (; next != history.end() && next->invoked <= Instant() + milliseconds(ms); ++next)
       newest[next->client] = &*next;
     for (const auto& [client, operation] : newest) {
-      if (operation->outcome == unknown && operation->reason.empty()) continue;
+      const Duration patience = milliseconds(has_success ? 2 : 500);
+      if (operation->outcome == unknown && operation->reason.empty() &&
+          Instant() + milliseconds(end_ms) - operation->invoked <= patience)
+        continue;
       all += 1;
       served += operation->outcome == ok;
     }
@@ -64,13 +68,30 @@ TEST_CASE("one failure that a client waited for weighs what it took") {
   CHECK(shares(history).time == doctest::Approx(0.5));
 }
 
-TEST_CASE("what is still open at the end says nothing") {
-  const Served found =
-      shares({asked(1, 100, ok), asked(2, 200, failed), asked(1, 600, unknown, "")});
-  CHECK(found.operations == 0.5);
-  CHECK(found.time == doctest::Approx(500.0 / 1300));
+TEST_CASE("an operation that is pending at the end counts only if it is overdue") {
+  History history{asked(1, 100, ok), asked(2, 200, failed), asked(1, 999, unknown, "")};
+  CHECK(shares(history).operations == 0.5);
+  CHECK(shares(history).time == doctest::Approx(899.0 / 1699));
+  history.back() = asked(1, 600, unknown, "");
+  CHECK(shares(history).operations == doctest::Approx(1.0 / 3));
+  CHECK(shares(history).time == doctest::Approx(500.0 / 1700));
   CHECK(std::isnan(shares({}).time));
-  CHECK(std::isnan(shares({asked(1, 100, unknown, "")}).operations));
+  CHECK(std::isnan(shares({asked(1, 600, unknown, "")}).operations));
+  CHECK(shares({asked(1, 100, unknown, "")}).operations == 0);
+}
+
+TEST_CASE("an operation is overdue at once if its client's previous one has timed out") {
+  History history{asked(1, 0, ok), asked(1, 100, unknown), asked(1, 999, unknown, "")};
+  CHECK(shares(history).operations == 0.5);
+  history[1].returned = Instant() + milliseconds(999);
+  CHECK(shares(history).operations == doctest::Approx(1.0 / 3));
+}
+
+TEST_CASE("no success stands for an outage in which the run ends") {
+  const History history{asked(1, 0, ok)};
+  const Instant end = Instant() + milliseconds(1000);
+  const OverdueOperations overdue(history, end, milliseconds(500));
+  CHECK(served_share(history, end, overdue, Instant() + milliseconds(250)).time == 0.25);
 }
 
 TEST_CASE("the share of time is that of a look at every client at every millisecond") {

@@ -51,8 +51,14 @@ void add_utilisation_figures(const Scenario& scenario, Outcome& outcome) {
     double value = std::nan("");
     for (const Resource kind : {Resource::link, Resource::processor, Resource::disk}) {
       if (!outcome.utilisation || !figure.name.starts_with(name_of(kind))) continue;
-      if (const ResourceUse* use = outcome.utilisation->busiest(kind))
-        value = figure.kind == FigureKind::share ? use->utilisation : use->mean_wait_ms;
+      const ResourceUse* const use = outcome.utilisation->busiest(kind);
+      if (use == nullptr) continue;
+      if (figure.kind == FigureKind::share) {
+        value = use->utilisation;
+      } else if (use->jobs > 0) {
+        value = use->mean_wait_ms;
+        if (use->has_open_waits) outcome.lower_bounds.emplace_back(figure.name);
+      }
     }
     outcome.figures.emplace_back(figure.name, value);
   }
@@ -69,6 +75,7 @@ ResourceUse Meter::use(Duration length, std::uint32_t cores) const {
   use.utilisation = share(working_ + occupied_);
   use.demand = share(working_);
   use.jobs = jobs_;
+  use.has_open_waits = has_open_waits_;
   use.mean_wait_ms = jobs_ == 0 ? 0 : total_wait_ns_ / static_cast<double>(jobs_) / 1e6;
   use.max_wait_ms = longest_wait_.milliseconds();
   use.mean_queue = total_wait_ns_ / length_ns;

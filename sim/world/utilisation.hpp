@@ -45,6 +45,7 @@ struct ResourceUse {
   double mean_service_ms = 0;
   // The share of the successful operations that the resource's node completed, or its client made.
   double share_of_operations = 0;
+  bool has_open_waits = false;  // the waits include some that had not ended with the run
 };
 // As in "link n1 out".
 [[nodiscard]] std::string title_of(const ResourceUse& use);
@@ -101,6 +102,12 @@ class Meter {
     total_wait_ns_ += total_wait_ns;
     longest_wait_ = std::max(longest_wait_, longest_wait);
   }
+  // These jobs have waited since `since` or later, and still wait at the end of the run.
+  void count_open(Instant since, std::uint64_t jobs, double total_wait_ns, Duration longest_wait) {
+    if (since > window_.to) return;
+    count(window_.to, jobs, total_wait_ns, longest_wait);
+    has_open_waits_ = true;
+  }
   void work(Instant begins, Instant ends) { working_ = working_ + within_window(begins, ends); }
   // The resource is busy, but would not be busy for longer under more load.
   void occupy(Instant begins, Instant ends) { occupied_ = occupied_ + within_window(begins, ends); }
@@ -118,6 +125,7 @@ class Meter {
   std::uint64_t jobs_ = 0;
   double total_wait_ns_ = 0;  // an overloaded run can overflow 64 bits
   Duration longest_wait_;
+  bool has_open_waits_ = false;
 };
 
 // The meters of one run.

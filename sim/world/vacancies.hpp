@@ -1,11 +1,11 @@
-// Vacancies: for how long nobody took itself for the leader, measured alike in every protocol.
+// Which nodes take themselves for the leader. That alone does not make them lead, so the metrics of
+// a run come from its ServiceTimeline.
 #pragma once
 
-#include <algorithm>
 #include <cmath>
-#include <optional>
 #include <vector>
 
+#include "sim/world/serving.hpp"
 #include "sim/world/verdict.hpp"
 
 namespace lockstep::sim {
@@ -14,27 +14,30 @@ class Vacancies {
  public:
   explicit Vacancies(std::uint32_t nodes) : leads_(nodes) {}
 
-  void note(Instant now, std::uint32_t node, bool leads) {
-    if (leads_[node] == leads) return;
+  // Returns whether this is news.
+  bool note(Instant now, std::uint32_t node, bool leads) {
+    if (leads_[node] == leads) return false;
     leads_[node] = leads;
-    if (!leads && --leaders_ == 0) lost_ = now;
-    if (!leads || leaders_++ > 0) return;
-    sum_ = sum_ + (now - lost_.value_or(Instant()));
-    if (lost_) longest_ = std::max(longest_.value_or(Duration()), now - *lost_);
+    leaders_ += leads ? 1 : -1;
+    promotions_ += leads ? 1 : 0;
+    unclaimed_.note(now, leaders_ > 0);
+    return true;
   }
+  [[nodiscard]] bool leads(std::uint32_t node) const { return leads_[node]; }
+  [[nodiscard]] std::uint64_t promotions() const { return promotions_; }
 
+  // For programs written against a release.
   void add_figures(Instant end, Figures& figures) const {
-    const Duration open = leaders_ > 0 ? Duration() : end - lost_.value_or(Instant());
-    figures.emplace_back("failover_ms", longest_ ? longest_->milliseconds() : std::nan(""));
-    figures.emplace_back("leaderless_ms", (sum_ + open).milliseconds());
+    const auto longest = unclaimed_.longest(end);
+    figures.emplace_back("failover_ms", longest ? longest->milliseconds() : std::nan(""));
+    figures.emplace_back("leaderless_ms", unclaimed_.total(end).milliseconds());
   }
 
  private:
   std::vector<bool> leads_;
-  std::uint32_t leaders_ = 0;
-  std::optional<Instant> lost_;  // when the last leader went
-  std::optional<Duration> longest_;
-  Duration sum_;
+  int leaders_ = 0;
+  std::uint64_t promotions_ = 0;
+  Outages unclaimed_;
 };
 
 }  // namespace lockstep::sim

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <cmath>
 
-#include "sim/base/stats/quantiles.hpp"
 #include "sim/check/judging/send_times.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/world/model_checks.hpp"
 #include "sim/world/served.hpp"
+#include "sim/world/workload/window.hpp"
 
 namespace lockstep::sim {
 
@@ -107,8 +107,8 @@ void judge_message_account(Outcome& outcome) {
 }
 
 double recovery_ms(const Recovery& recovery) {
-  return recovery.recovered ? (*recovery.recovered - recovery.calm_since).milliseconds()
-                            : std::nan("");
+  if (!recovery.recovered || recovery.outage_since) return std::nan("");
+  return (recovery.resumed.value_or(*recovery.recovered) - recovery.calm_since).milliseconds();
 }
 
 void name_instants(const Scenario& scenario, Outcome& outcome) {
@@ -118,37 +118,43 @@ void name_instants(const Scenario& scenario, Outcome& outcome) {
   }
 }
 
-void add_client_figures(const std::vector<HistoryOperation>& history, Instant ended,
-                        Figures& figures) {
-  const auto add = [&](const char* name, double value) { figures.emplace_back(name, value); };
-  std::vector<std::int64_t> latencies;
-  latencies.reserve(history.size());
+void add_client_figures(const Workload& workload, const std::vector<HistoryOperation>& history,
+                        Instant ended, std::optional<Instant> down_since, Outcome& outcome) {
+  const auto add = [&](const char* name, double value) {
+    outcome.figures.emplace_back(name, value);
+  };
+  const OverdueOperations overdue(history, ended, workload.attempt_timeout);
+  std::vector<std::int64_t> successes, waits;
+  successes.reserve(history.size());
   double failed = 0;
   for (const HistoryOperation& operation : history) {
     if (operation.outcome == HistoryOperation::Outcome::ok)
-      latencies.push_back((operation.returned - operation.invoked).ns());
+      successes.push_back((operation.returned - operation.invoked).ns());
     if (operation.outcome == HistoryOperation::Outcome::failed) ++failed;
+    if (overdue.contains(operation)) waits.push_back((ended - operation.invoked).ns());
   }
-  const auto ok = static_cast<double>(latencies.size());
+  const auto ok = static_cast<double>(successes.size());
   add("operations_ok", ok);
   add("operations_failed", failed);
   add("operations_unknown", static_cast<double>(history.size()) - ok - failed);
   add("throughput_per_s", ok / std::max(1e-9, ended.since_start().seconds()));
-  // No quantile below the median is reported.
-  const auto median = latencies.begin() + (std::ssize(latencies) - 1) / 2;
-  std::nth_element(latencies.begin(), median, latencies.end());
-  std::sort(median, latencies.end());
-  const auto latency = [&](const char* name, double q) {
-    add(name, latencies.empty() ? std::nan("") : quantile_of_sorted(latencies, q) / 1e6);
-  };
-  latency("latency_p50_ms", 0.5);
-  latency("latency_p90_ms", 0.9);
-  latency("latency_p99_ms", 0.99);
-  latency("latency_max_ms", 1);
-  const Served served = served_share(history, ended);
+  const Latencies latencies(std::move(successes), std::move(waits));
+  latencies.add_quantile("latency_p50_ms", 0.5, outcome);
+  latencies.add_quantile("latency_p90_ms", 0.9, outcome);
+  latencies.add_quantile("latency_p99_ms", 0.99, outcome);
+  latencies.add_quantile("latency_max_ms", 1, outcome);
+  const Served served = served_share(history, ended, overdue, down_since);
   add("availability", served.time);
   add("success_share", served.operations);
-  latency("latency_p999_ms", 0.999);
+  latencies.add_quantile("latency_p999_ms", 0.999, outcome);
+  add_window_figures(workload, history, ended, overdue, outcome);
+}
+
+void add_client_figures(const std::vector<HistoryOperation>& history, Instant ended,
+                        Figures& figures) {
+  Outcome outcome;
+  add_client_figures(Workload(), history, ended, std::nullopt, outcome);
+  figures.insert(figures.end(), outcome.figures.begin(), outcome.figures.end());
 }
 
 }  // namespace lockstep::sim

@@ -39,10 +39,14 @@ void settle_verdict(const Expect& expect, const std::vector<Violation>& violatio
 void judge_message_account(Outcome& outcome);
 
 using Figures = std::vector<std::pair<std::string, double>>;
-[[nodiscard]] double recovery_ms(const Recovery& recovery);  // NaN: none
+[[nodiscard]] double recovery_ms(const Recovery& recovery);  // NaN: none, or an outage is open
 // Adds each figure that has a second name under that as well (FigureSpec::same_as).
 void name_instants(const Scenario& scenario, Outcome& outcome);
-// Latencies are those of operations that ended ok, from the request to the answer.
+// Adds the metrics of client_figures() and of the measured window. `down_since` is the start of an
+// outage in which the run ends.
+void add_client_figures(const Workload& workload, const std::vector<HistoryOperation>& history,
+                        Instant ended, std::optional<Instant> down_since, Outcome& outcome);
+// Those of client_figures() for a default workload, without the list of lower bounds.
 void add_client_figures(const std::vector<HistoryOperation>& history, Instant ended,
                         Figures& figures);
 

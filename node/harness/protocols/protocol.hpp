@@ -17,6 +17,7 @@
 #include "sim/check/state_check.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/faults/links.hpp"
+#include "sim/world/serving.hpp"
 #include "sim/world/verdict.hpp"
 
 namespace lockstep::processes {
@@ -145,6 +146,13 @@ class Protocol {
   // Whether those who reach one another, as far as they can, have a leader whom all follow. All
   // of them have told their status.
   [[nodiscard]] virtual bool agreed(const std::vector<sim::EndpointSet>& groups) const = 0;
+  // Whether the cluster serves (sim/world/serving.hpp), by what the nodes last said.
+  [[nodiscard]] virtual bool serves(const std::vector<sim::EndpointSet>& groups,
+                                    const sim::Links& /*links*/) const {
+    return !groups.empty();
+  }
+  virtual void complete_figures(Instant /*ended*/, const sim::ServiceTimeline&,
+                                sim::Outcome&) const {}
   // Since when the only leader leads.
   [[nodiscard]] virtual std::optional<Instant> leader_since(
       const std::vector<sim::TracedFault>&) const {

@@ -131,6 +131,11 @@ bool NoticeChecker::has_recovered(const Groups& groups) const {
   return missing(groups, is_bounded ? *calm_since_ + *recovers_within_ / 2 : no_horizon).empty();
 }
 
+bool NoticeChecker::can_progress_in(const Groups& groups) const {
+  return !has_liveness_ ||
+         std::ranges::any_of(groups, [this](const auto& group) { return can_progress(group); });
+}
+
 std::vector<sim::Violation> NoticeChecker::overdue(Instant now, const Groups& groups) const {
   auto found = missing(groups, recovers_within_ ? now - *recovers_within_ / 2 : no_horizon);
   for (sim::Violation& violation : found) violation.at = now;

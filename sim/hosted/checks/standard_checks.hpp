@@ -88,6 +88,8 @@ class NoticeChecker {
   // to half of `recovers_within` after a fault, and later work is overdue after the same time.
   void disturbed() { calm_since_.reset(); }
   [[nodiscard]] bool has_recovered(const Groups& groups) const;
+  // False if there are liveness rules, and they excuse every one of these groups.
+  [[nodiscard]] bool can_progress_in(const Groups& groups) const;
   [[nodiscard]] std::vector<sim::Violation> overdue(Instant now, const Groups& groups) const;
 
   // One sentence for each check that has judged nothing.

@@ -166,13 +166,13 @@ ProtocolFormat advanced_bully_format() {
                    "Times that a resource rejected an older fencing token"},
                   {"last_coordinator", number, "ID of the last coordinator; 0 if there was none"},
                   {"last_coordinator_ms", instant,
-                   "Time at which the last coordinator took over; 0 if there was none",
+                   "Time at which the last coordinator took over; no value if there was none",
                    "last_coordinator_at_ms"},
                   {"failures_noted", count, "Audit trail entries that record a node as down"},
                   {"recoveries_noted", count, "Audit trail entries that record a node as back up"},
                   {"longest_vacancy_ms", duration,
-                   "Longest time in which no node was allowed to act as leader, between two "
-                   "leaders that were"}},
+                   "Longest time without a running leader that reaches its quorum and may act, "
+                   "after the first such leader; the whole run if there was none"}},
       .liveness_rules = {"one coordinator", "acts without quorum", "everyone knows"}};
 }
 

@@ -1,6 +1,7 @@
 // What the advanced Bully election needs to be simulated.
 #include "core/advanced_bully/advanced_bully.hpp"
 
+#include <cmath>
 #include <set>
 #include <utility>
 
@@ -105,6 +106,7 @@ class ElectionWatch {
     for (auto& violation : deeds_.violations()) rules_.violations().push_back(std::move(violation));
     deeds_.violations().clear();
     if (after == before) return;
+    lease_changes_ += after.acts != before.acts;
     coordinators_ += static_cast<int>(after.role == RoleName::coordinator) -
                      static_cast<int>(before.role == RoleName::coordinator);
     if (before.role != RoleName::coordinator && after.role == RoleName::coordinator) {
@@ -129,6 +131,29 @@ class ElectionWatch {
   [[nodiscard]] std::string take_news() { return news_.take(); }
   [[nodiscard]] bool settled(const Cluster<AdvancedBully>& cluster) const {
     return AdvancedBullyRules::settled(groups({}, cluster));
+  }
+  // The election serves while a running coordinator reaches its quorum and may act.
+  [[nodiscard]] ServiceState service(const Cluster<AdvancedBully>& cluster) const {
+    ServiceState state;
+    for (std::uint32_t n = 0; n < cluster.machines.size(); ++n) {
+      const AdvancedBully* const machine = cluster.machines[n];
+      if (machine == nullptr || seen_[n].role != RoleName::coordinator) continue;
+      std::set<NodeId> reached;
+      for (const auto other : reached_by(n, cluster.groups, cluster.links))
+        reached.emplace(other + 1);
+      const auto& ruling = machine->ruling();
+      const advanced_bully::Proofs none;
+      if (!electorate(promised_, machine->roster(), ruling ? ruling->struck : none).elects(reached))
+        continue;
+      state = {.has_leader = true, .serves = state.serves || seen_[n].acts};
+    }
+    return state;
+  }
+  [[nodiscard]] std::uint64_t service_changes() const {
+    return lease_changes_ + lists_.roster().number.value();
+  }
+  static void complete_figures(Instant end, const ServiceTimeline& timeline, Outcome& outcome) {
+    timeline.set_longest_vacancy(end, outcome);
   }
   // An orderly hand-over takes an election.
   void judge_quiet(Instant now, const Cluster<AdvancedBully>& cluster) {
@@ -176,10 +201,10 @@ class ElectionWatch {
         {"last_coordinator", last_.value()}};
     for (const auto& [name, count] : counts) figures.emplace_back(name, static_cast<double>(count));
     figures.emplace_back("last_coordinator_ms",
-                         last_ == nobody ? 0.0 : since_.since_start().milliseconds());
+                         last_ == nobody ? std::nan("") : since_.since_start().milliseconds());
     figures.emplace_back("failures_noted", static_cast<double>(down_));
     figures.emplace_back("recoveries_noted", static_cast<double>(back_));
-    figures.emplace_back("longest_vacancy_ms", leases_.longest_vacancy().milliseconds());
+    figures.emplace_back("longest_vacancy_ms", std::nan(""));  // see complete_figures()
   }
   void list_checks(CheckList& checks) const {
     progress_.list_checks(checks);
@@ -334,6 +359,7 @@ class ElectionWatch {
   Instant since_;
   int coordinators_ = 0;
   bool changed_ = false, two_ = false;
+  std::uint64_t lease_changes_ = 0;  // times that a node began or ceased to be allowed to act
   std::optional<Instant> resigned_;  // latest
   std::uint64_t elections_ = 0, changes_ = 0, failed_ = 0, predicted_ = 0, asked_ = 0,
                 offences_ = 0, struck_ = 0, actions_ = 0, refused_ = 0, down_ = 0, back_ = 0;

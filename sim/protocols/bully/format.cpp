@@ -58,7 +58,7 @@ ProtocolFormat bully_format() {
                   {"election_messages", count, "Messages sent by nodes, excluding heartbeats"},
                   {"coordinator_changes", count, "Times that a different node became coordinator"},
                   {"last_coordinator_ms", instant,
-                   "Time at which the last coordinator took over; 0 if there was none",
+                   "Time at which the last coordinator took over; no value if there was none",
                    "last_coordinator_at_ms"}},
       .liveness_rules = {"one coordinator", "highest coordinator", "everyone knows"}};
 }

@@ -2,6 +2,7 @@
 #include "core/bully/bully.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include "sim/protocols/bully/attacks.hpp"
 #include "sim/protocols/bully/format.hpp"
@@ -81,7 +82,7 @@ class BullyWatch {
     figures.emplace_back("election_messages", static_cast<double>(messages_));
     figures.emplace_back("coordinator_changes", static_cast<double>(changes_));
     figures.emplace_back("last_coordinator_ms",
-                         last_coordinator_ == nobody ? 0.0 : since_.since_start().milliseconds());
+                         last_coordinator_ == nobody ? std::nan("") : since_.since_start().milliseconds());
   }
 
   // For the exhaustive search. The rules look only at the machines, when nothing is left to do.
@@ -111,11 +112,23 @@ class BullyWatch {
       elections_ += std::holds_alternative<bully::ElectionStarted>(notify->notice);
     }
   }
+  // A node that cannot send still hears its coordinator, and has no reason to elect another.
+  static bool follows_outsider(const Cluster<Bully>& cluster, const EndpointSet& group,
+                               std::uint32_t n) {
+    const NodeId followed = cluster.machines[n]->coordinator();
+    if (followed == nobody || cluster.links == nullptr) return false;
+    const std::uint32_t other = followed.value() - 1;
+    return other < cluster.machines.size() && cluster.machines[other] != nullptr &&
+           cluster.machines[other]->role() == bully::RoleName::coordinator &&
+           !std::ranges::binary_search(group, other) && !cluster.links->is_cut(other, n) &&
+           !cluster.links->is_clogged(other, n);
+  }
   static BullyView view(const Cluster<Bully>& cluster) {
     BullyView view;
     for (const EndpointSet& group : cluster.groups) {
       view.groups.emplace_back();
       for (const auto n : group) {
+        if (follows_outsider(cluster, group, n)) continue;
         view.groups.back().push_back({NodeId(n + 1), cluster.machines[n]->coordinator()});
       }
     }

@@ -160,6 +160,18 @@ void Rules::arrived(Instant now, const GroupView& group, const KeyRange& range,
   }
 }
 
+// Moves are numbered in the order in which they begin.
+std::optional<Instant> Rules::oldest_open_move() const {
+  return moving_.empty() ? std::nullopt : std::optional(moving_.begin()->second);
+}
+
+std::optional<Instant> Rules::oldest_open_pause() const {
+  std::optional<Instant> oldest;
+  for (const auto& [move, frozen] : frozen_)
+    oldest = std::min(oldest.value_or(frozen.since), frozen.since);
+  return oldest;
+}
+
 void Rules::mapped(Instant now, const groups::ShardMap& map) {
   if (map.number < map_.number)
     findings_.broke("number falls", "the map goes back to number " + to_text(map.number), now);

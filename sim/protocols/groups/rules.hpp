@@ -44,6 +44,9 @@ class Rules {
   [[nodiscard]] store::Findings& findings() { return findings_; }
   [[nodiscard]] const store::Findings& findings() const { return findings_; }
   [[nodiscard]] const Counts& counts() const { return counts_; }
+  // The start of the oldest move that has not ended, and of the oldest pause of a moving shard.
+  [[nodiscard]] std::optional<Instant> oldest_open_move() const;
+  [[nodiscard]] std::optional<Instant> oldest_open_pause() const;
   // What the latest entries came to, for the run's story.
   [[nodiscard]] std::string take_news() { return std::exchange(news_, {}); }
 

@@ -10,6 +10,7 @@
 #include "core/wire/codec.hpp"
 #include "sim/protocols/groups/meeting_rules.hpp"
 #include "sim/protocols/groups/visitors.hpp"
+#include "sim/protocols/raft/quorum_reach.hpp"
 #include "sim/world/random_faults/harms.hpp"
 #include "sim/world/verdict.hpp"
 
@@ -29,7 +30,7 @@ bool are_equal(const groups::State& a, const groups::State& b) {
 }
 
 Cluster<groups::Node> as_nodes(const Cluster<Member>& cluster) {
-  return {{cluster.machines.begin(), cluster.machines.end()}, cluster.groups};
+  return {{cluster.machines.begin(), cluster.machines.end()}, cluster.groups, cluster.links};
 }
 
 }  // namespace
@@ -163,7 +164,15 @@ void Watch::look_at(const groups::Notice& notice) {
   const auto* const down = std::get_if<raft::SteppedDown>(&notice.notice);
   if (down != nullptr && down->reason == raft::StepDown::transferred)
     witnesses.insert("leadership_transferred");
-  const groups::State& state = twins_.at(notice.group).state;
+  Twin& twin = twins_.at(notice.group);
+  ++service_changes_;
+  if (down != nullptr && down->reason == raft::StepDown::transferred) twin.is_handed_over = true;
+  if (const auto* const elected = std::get_if<raft::BecameLeader>(&notice.notice)) {
+    twin.led_in = std::max(twin.led_in, elected->term);
+    twin.is_handed_over = false;
+    ++elections_;
+  }
+  const groups::State& state = twin.state;
   if (std::holds_alternative<raft::BecameLeader>(notice.notice) &&
       !(state.map().moves.empty() && state.shards().tables().arrivals.empty()))
     witnesses.insert("mover_changed");
@@ -227,6 +236,7 @@ void Watch::catch_up(Instant now, GroupId group, const raft::Raft& raft) {
     if (has_visitors_ && group != groups::map_group) ledger_.applied(now, group, shards, *call);
     if (system_ && group != groups::map_group) system_->applied(now, shards, *call);
     changed_ = changed_ || std::holds_alternative<groups::ChangeMap>(*call);
+    service_changes_ += std::holds_alternative<groups::ChangeMap>(*call);
     if (model_) model_->applied(now, twin.state, *call, rules_.findings());
     if (std::holds_alternative<groups::Touch>(*call))
       rules_.findings().witnesses.insert("quiet_group_renewed");
@@ -277,6 +287,36 @@ bool Watch::settled(const Cluster<groups::Node>& cluster) const {
   return led.contains(groups::map_group) &&
          std::all_of(map.groups.begin(), map.groups.end(),
                      [&](const auto& one) { return led.contains(one.first); });
+}
+
+ServiceState Watch::service(const Cluster<Member>& cluster) const {
+  std::set<GroupId> unled{groups::map_group};
+  for (const auto& one : twins_.at(groups::map_group).state.map().groups) unled.insert(one.first);
+  for (std::uint32_t n = 0; n < cluster.machines.size(); ++n) {
+    const groups::Node* const node = cluster.machines[n];
+    if (node == nullptr) continue;
+    const EndpointSet reached = reached_by(n, cluster.groups, cluster.links);
+    for (const GroupId group : node->groups()) {
+      const groups::Replica& replica = *node->replica(group);
+      if (replica.leads() && replica.raft().term() >= twins_.at(group).led_in &&
+          has_raft_quorum(replica.raft().configuration(), reached))
+        unled.erase(group);
+    }
+  }
+  const auto is_planned = [&](GroupId group) {
+    const auto twin = twins_.find(group);
+    return twin == twins_.end() || twin->second.is_handed_over ||
+           twin->second.led_in == raft::Term();
+  };
+  return {unled.empty(), unled.empty(), std::ranges::all_of(unled, is_planned), elections_};
+}
+
+void Watch::complete_figures(Instant end, const ServiceTimeline& /*timeline*/,
+                             Outcome& outcome) const {
+  if (const auto since = rules_.oldest_open_move())
+    count_open_interval("longest_move_ms", end - *since, outcome);
+  if (const auto since = rules_.oldest_open_pause())
+    count_open_interval("longest_pause_ms", end - *since, outcome);
 }
 
 void Watch::finished(Instant now, const Cluster<Member>& cluster) {

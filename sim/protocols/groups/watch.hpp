@@ -21,6 +21,7 @@
 #include "sim/protocols/store/check/journal.hpp"
 #include "sim/world/nodes.hpp"
 #include "sim/world/outcome.hpp"
+#include "sim/world/serving.hpp"
 #include "sim/world/simulated.hpp"
 
 namespace lockstep::sim::sharded {
@@ -41,6 +42,11 @@ class Watch : public PlainWatch {
   // Every group has a leader that has committed in its term.
   [[nodiscard]] bool settled(const Cluster<Member>& cluster) const;
   [[nodiscard]] bool settled(const Cluster<groups::Node>& cluster) const;
+  // The cluster serves while the newest leader of every group runs and reaches its quorum. A
+  // hand-over and the first election of a new group are planned.
+  [[nodiscard]] ServiceState service(const Cluster<Member>& cluster) const;
+  [[nodiscard]] std::uint64_t service_changes() const { return service_changes_; }
+  void complete_figures(Instant end, const ServiceTimeline& timeline, Outcome& outcome) const;
   void finished(Instant now, const Cluster<groups::Node>& cluster);
   void finished(Instant now, const Cluster<Member>& cluster);
   void judge_clients(Instant now, Instant calm_since, const std::vector<HistoryOperation>& history,
@@ -66,6 +72,8 @@ class Watch : public PlainWatch {
     raft::LogIndex applied = {};
     FlatMap<NodeId, Seen> members = {};
     std::optional<groups::Record> founding = {};  // of a group that is created during the run
+    raft::Term led_in = {};                       // the newest term with a leader
+    bool is_handed_over = false;                  // by its latest leader, and has no other yet
   };
   // What one step did in one group.
   struct Deeds {
@@ -105,6 +113,7 @@ class Watch : public PlainWatch {
   store::Journal journal_;
   std::uint64_t parcels_ = 0;
   std::uint32_t most_led_ = 0;
+  std::uint64_t service_changes_ = 0, elections_ = 0;
 };
 
 }  // namespace lockstep::sim::sharded

@@ -134,7 +134,8 @@ ProtocolFormat lamport_format() {
                    "Times that two timestamps of the same post were merged"},
                   {"gaps_asked_for", count, "Times that a node requested missing messages"},
                   {"longest_wait_ms", duration,
-                   "Longest time from the timestamping of a post until it was shown"}},
+                   "Longest time from the timestamping of a post until it was shown; no value "
+                   "without a post"}},
       .liveness_rules = {"message twice", "logs differ"}};
 }
 

@@ -219,6 +219,11 @@ bool LamportRules::is_majority(const std::vector<NodeId>& nodes) const {
          roster().voters.size() / 2;
 }
 
+bool LamportRules::are_all_voters(const std::vector<NodeId>& nodes) const {
+  return std::ranges::all_of(
+      roster().voters, [&](const Seat& seat) { return std::ranges::count(nodes, seat.node) > 0; });
+}
+
 // Replicated: by the newest roster, whichever its leader goes by. Multicast: by all of any.
 void LamportRules::acknowledged(Instant now, NodeId id, Origin origin) {
   const bool all = mode_ == Mode::multicast;

@@ -36,6 +36,7 @@ class LamportRules {
   void told(Instant now, NodeId node, const Roster& roster);
   // Whether that node is to show what the others do.
   [[nodiscard]] bool takes_part(NodeId node) const;
+  [[nodiscard]] bool are_all_voters(const std::vector<NodeId>& nodes) const;  // among these
   [[nodiscard]] bool is_majority(const std::vector<NodeId>& nodes) const;  // of the voters
   [[nodiscard]] bool has_dropped() const { return !dropped_.empty(); }
   void told_durable(NodeId node, RecordSeq upto);

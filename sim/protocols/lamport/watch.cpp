@@ -1,6 +1,7 @@
 #include "sim/protocols/lamport/watch.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include "sim/protocols/lamport/format.hpp"
 #include "sim/world/rosters.hpp"
@@ -23,7 +24,8 @@ LamportWatch::LamportWatch(const Scenario& scenario)
       readers_(scenario.nodes),
       is_final_(scenario.nodes),
       begins_mixed_(!roster_settings(scenario).named &&
-                    rules_.mode() == lamport::Mode::replicated) {}
+                    rules_.mode() == lamport::Mode::replicated),
+      last_shown_(scenario.nodes) {}
 
 void LamportWatch::started(Instant, NodeId node, const std::vector<lamport::Record>& durable,
                            std::uint32_t wiped) {
@@ -56,6 +58,7 @@ void LamportWatch::stepped(Instant now, NodeId node, const lamport::Lamport& mac
   if (leads == leads_[node.value() - 1]) return;
   leads_[node.value() - 1] = leads;
   coordinators_ += leads ? 1 : -1;
+  ++service_changes_;
   changed_ = true;
   two_ = two_ || coordinators_ > 1;
   if (!leads) return;
@@ -107,6 +110,8 @@ void LamportWatch::look_at(Instant now, NodeId node, const Event<Alphabet>& even
   } else if (const auto* requested = std::get_if<Requested<lamport::Request>>(&event)) {
     if (const auto* roster = std::get_if<Roster>(&requested->request)) {
       rules_.told(now, node, *roster);
+      ++service_changes_;
+      changed_ = true;
       traffic_.forgot(node);
     }
     if (const auto* post = std::get_if<lamport::Post>(&requested->request)) {
@@ -153,6 +158,7 @@ void LamportWatch::look_at(Instant now, NodeId node, const lamport::Notice& noti
     unshown_.emplace(stamped->stamp, now);
   } else if (const auto* shown = std::get_if<lamport::Shown>(&notice)) {
     rules_.shown(now, node, shown->stamp);
+    last_shown_[node.value() - 1] = now;
     const auto waiting = shown->stamp.node == node ? unshown_.find(shown->stamp) : unshown_.end();
     if (waiting == unshown_.end()) return;
     longest_wait_ = std::max(longest_wait_, now - waiting->second);
@@ -178,6 +184,32 @@ bool LamportWatch::settled(const Cluster<lamport::Lamport>& cluster) const {
     return in_group && std::all_of(group.begin(), group.end(),
                                    [&](auto n) { return cluster.machines[n]->leader() == one; });
   });
+}
+
+ServiceState LamportWatch::service(const Cluster<lamport::Lamport>& cluster) const {
+  const bool is_multicast = rules_.mode() == lamport::Mode::multicast;
+  for (std::uint32_t n = 0; n < cluster.machines.size(); ++n) {
+    if (cluster.machines[n] == nullptr || !(is_multicast || leads_[n])) continue;
+    std::vector<NodeId> reached;
+    for (const auto other : reached_by(n, cluster.groups, cluster.links))
+      reached.emplace_back(other + 1);
+    if (is_multicast ? rules_.are_all_voters(reached) : rules_.is_majority(reached))
+      return {.has_leader = !is_multicast, .serves = true};
+  }
+  return {};
+}
+
+// A stamp that its node never shows may have been replaced. It still waits if the node has shown
+// nothing since.
+void LamportWatch::complete_figures(Instant end, const ServiceTimeline& timeline,
+                                    Outcome& outcome) const {
+  constexpr const char* name = "longest_wait_ms";
+  if (longest_log_ == 0) set_figure(name, std::nan(""), outcome);
+  for (const auto& [stamp, since] : unshown_) {
+    const bool is_overdue = timeline.down_since() || end - since > longest_wait_ * 2;
+    if (is_overdue && last_shown_[stamp.node.value() - 1] < since)
+      count_open_interval(name, end - since, outcome);
+  }
 }
 
 std::vector<LamportRules::Group> LamportWatch::groups_of(

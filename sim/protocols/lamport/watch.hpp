@@ -37,6 +37,11 @@ class LamportWatch {
   // Every group of nodes that reach one another has one leader that all of it follow. A
   // minority may instead have none.
   [[nodiscard]] bool settled(const Cluster<lamport::Lamport>& cluster) const;
+  // The log serves while a running leader reaches a majority, or in multicast mode while all
+  // members reach one another.
+  [[nodiscard]] ServiceState service(const Cluster<lamport::Lamport>& cluster) const;
+  [[nodiscard]] std::uint64_t service_changes() const { return service_changes_; }
+  void complete_figures(Instant end, const ServiceTimeline& timeline, Outcome& outcome) const;
   void judge_quiet(Instant now, const Cluster<lamport::Lamport>& cluster);
   void finished(Instant now, const Cluster<lamport::Lamport>& cluster);
   [[nodiscard]] std::optional<Instant> leader_since() const {
@@ -84,6 +89,8 @@ class LamportWatch {
   std::vector<LogReader> readers_;  // by node
   std::vector<bool> is_final_;      // the order at that node
   bool begins_mixed_;               // posts are acknowledged as by a version without terms
+  std::vector<std::optional<Instant>> last_shown_;  // by node
+  std::uint64_t service_changes_ = 0;               // of leaders and rosters
 };
 
 }  // namespace lockstep::sim

@@ -10,7 +10,7 @@ namespace {
 
 template <class M>
 Cluster<M> machines_of(const Cluster<Member>& cluster, const Observed<M>& (Member::*side)() const) {
-  Cluster<M> part{{}, cluster.groups};
+  Cluster<M> part{{}, cluster.groups, cluster.links};
   for (const Member* member : cluster.machines)
     part.machines.push_back(member == nullptr ? nullptr : &(member->*side)().machine);
   return part;
@@ -172,6 +172,12 @@ bool Watch::take_change() {
 bool Watch::settled(const Cluster<Member>& cluster) const {
   return store_.settled(machines_of(cluster, &Member::store)) &&
          log_.settled(machines_of(cluster, &Member::messages));
+}
+
+ServiceState Watch::service(const Cluster<Member>& cluster) const {
+  ServiceState state = store_.service(machines_of(cluster, &Member::store));
+  state.serves = state.serves && log_.service(machines_of(cluster, &Member::messages)).serves;
+  return state;
 }
 
 void Watch::judge_availability(Instant now, const Cluster<Member>& cluster) {

@@ -38,6 +38,12 @@ class Watch {
   [[nodiscard]] bool take_change();
   [[nodiscard]] std::string take_news() { return std::exchange(news_, {}); }
   [[nodiscard]] bool settled(const Cluster<Member>& cluster) const;
+  // The leader is the store's. The cluster serves while the store and the message log do.
+  [[nodiscard]] ServiceState service(const Cluster<Member>& cluster) const;
+  [[nodiscard]] std::uint64_t service_changes() const {
+    return store_.service_changes() + log_.service_changes();
+  }
+  static constexpr auto complete_figures = RaftWatch::complete_figures;
   void judge_quiet(Instant now, const Cluster<Member>& cluster);
   void finished(Instant now, const Cluster<Member>& cluster);
   [[nodiscard]] std::optional<Instant> leader_since() const { return store_.leader_since(); }

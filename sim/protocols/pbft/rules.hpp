@@ -20,6 +20,7 @@ class PbftRules {
   // Only the committee's public keys are used.
   explicit PbftRules(quorum::Committee committee) : committee_(std::move(committee)) {}
 
+  [[nodiscard]] std::size_t quorum() const { return committee_.quorum(); }
   void corrupted(NodeId node) { faulty_.insert(node); }
   [[nodiscard]] bool is_honest(NodeId node) const { return !faulty_.contains(node); }
 

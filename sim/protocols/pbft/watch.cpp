@@ -71,6 +71,17 @@ bool PbftWatch::settled(const Cluster<pbft::Replica>& cluster) const {
   return true;
 }
 
+ServiceState PbftWatch::service(const Cluster<pbft::Replica>& cluster) const {
+  ServiceState state{.serves = largest_group_size(cluster.groups) >= rules_.quorum()};
+  for (std::uint32_t n = 0; n < cluster.machines.size() && !state.has_leader; ++n) {
+    const pbft::Replica* const replica = cluster.machines[n];
+    state.has_leader = replica != nullptr && replica->is_primary() && !replica->changing_view() &&
+                       replica->view() >= view_ &&
+                       reached_by(n, cluster.groups, cluster.links).size() >= rules_.quorum();
+  }
+  return state;
+}
+
 void PbftWatch::add_witnesses(std::set<std::string>& witnesses) const {
   for (const std::string_view witness : witnesses_) witnesses.emplace(witness);
 }

@@ -3,6 +3,7 @@
 
 #include "core/pbft/replica.hpp"
 #include "sim/protocols/pbft/rules.hpp"
+#include "sim/world/serving.hpp"
 #include "sim/world/simulated.hpp"
 
 namespace lockstep::sim {
@@ -17,6 +18,10 @@ class PbftWatch : public PlainWatch {
                const Event<pbft::Alphabet>& event, const Effects<pbft::Alphabet>& effects);
   // Whether the honest replicas that reach one another have executed the same number of requests.
   [[nodiscard]] bool settled(const Cluster<pbft::Replica>& cluster) const;
+  // Only a request makes the replicas replace their primary, so they serve while a quorum of them
+  // is connected.
+  [[nodiscard]] ServiceState service(const Cluster<pbft::Replica>& cluster) const;
+  [[nodiscard]] std::uint64_t service_changes() const { return view_.value(); }
   [[nodiscard]] std::optional<Instant> leader_since() const { return view_entered_; }
   [[nodiscard]] std::vector<Violation>& violations() { return rules_.violations; }
   void add_witnesses(std::set<std::string>& witnesses) const;

@@ -5,6 +5,7 @@
 
 #include "core/raft/recovery.hpp"
 #include "sim/protocols/raft/format.hpp"
+#include "sim/protocols/raft/quorum_reach.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -85,7 +86,8 @@ RaftWatch::RaftWatch(const Scenario& scenario, const StoreConfig& config)
       rules_(scenario.nodes),
       roles_(scenario.nodes, raft::RoleName::follower),
       snapshots_(scenario.nodes),
-      grown_(scenario.nodes) {}
+      grown_(scenario.nodes),
+      dynamic_quorum_(config.raft.dynamic_quorum) {}
 
 void RaftWatch::started(Instant now, NodeId node, const std::vector<raft::Record>& durable,
                         std::uint32_t wiped) {
@@ -259,8 +261,10 @@ void RaftWatch::look_at(Instant now, NodeId node, const raft::Notice& notice) {
   } else if (const auto* committed = std::get_if<raft::Committed>(&notice)) {
     committed_ = std::max(committed_, committed->index);
   }
-  if (const auto* changed = std::get_if<raft::ConfigurationChanged>(&notice))
+  if (const auto* changed = std::get_if<raft::ConfigurationChanged>(&notice)) {
     members_changed_ = members_changed_ || changed->index > raft::LogIndex(1);
+    ++configurations_;
+  }
   overwritten_ = overwritten_ || std::holds_alternative<raft::LogTruncated>(notice);
   if (const auto* down = std::get_if<raft::SteppedDown>(&notice)) {
     stepped_down_ = true;
@@ -307,6 +311,20 @@ bool RaftWatch::settled(const Cluster<kv::Replica>& cluster) const {
     });
   }
   return false;
+}
+
+ServiceState RaftWatch::service(const Cluster<kv::Replica>& cluster) const {
+  if (newest_leader_ == nobody) return {};
+  const std::uint32_t n = newest_leader_.value() - 1;
+  const kv::Replica* const leader = cluster.machines[n];
+  const bool leads = leader != nullptr && leader->raft().role() == raft::RoleName::leader &&
+                     (dynamic_quorum_ || has_raft_quorum(leader->raft().configuration(),
+                                                         reached_by(n, cluster.groups, cluster.links)));
+  return {.has_leader = leads, .serves = leads};
+}
+
+void RaftWatch::complete_figures(Instant, const ServiceTimeline& timeline, Outcome& outcome) {
+  if (!timeline.has_leader()) set_figure("stable_leader_ms", std::nan(""), outcome);
 }
 
 void RaftWatch::finished(Instant now, const Cluster<kv::Replica>& cluster) {

@@ -33,6 +33,9 @@ class RaftWatch {
   [[nodiscard]] std::string take_news() { return std::exchange(news_, {}); }
   // A leader has committed in its term, and every live node it reaches follows it.
   [[nodiscard]] bool settled(const Cluster<kv::Replica>& cluster) const;
+  // The cluster serves while the leader of the newest term runs and reaches its quorum.
+  [[nodiscard]] ServiceState service(const Cluster<kv::Replica>& cluster) const;
+  [[nodiscard]] std::uint64_t service_changes() const { return leaders_ + configurations_; }
   void judge_quiet(Instant, const Cluster<kv::Replica>&) {}
   void finished(Instant now, const Cluster<kv::Replica>& cluster);
 
@@ -55,6 +58,7 @@ class RaftWatch {
   [[nodiscard]] std::vector<Violation>& violations() { return violations_; }
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
+  static void complete_figures(Instant end, const ServiceTimeline& timeline, Outcome& outcome);
   void list_checks(CheckList& checks) const;
 
   // For the exhaustive search (history.cpp).
@@ -110,6 +114,8 @@ class RaftWatch {
   };
   std::vector<Snapshots> snapshots_;  // of each node, after its latest step
   std::vector<Grown> grown_;  // of each node
+  const bool dynamic_quorum_;
+  std::uint64_t configurations_ = 0;  // that nodes have adopted
 
   bool leader_changed_ = false, split_vote_ = false, overwritten_ = false, two_leaders_ = false,
        vote_refused_ = false, pre_vote_refused_ = false, stepped_down_ = false, rejected_ = false,

@@ -8,7 +8,7 @@ namespace {
 // The cluster as one side alone would be; `side` takes a machine to its part.
 template <class Machine, class Side>
 Cluster<Machine> part_of(const Cluster<RaftAndFlood>& cluster, const Side& side) {
-  Cluster<Machine> part{{}, cluster.groups};
+  Cluster<Machine> part{{}, cluster.groups, cluster.links};
   for (const RaftAndFlood* machine : cluster.machines)
     part.machines.push_back(machine == nullptr ? nullptr : &side(*machine));
   return part;
@@ -68,6 +68,10 @@ bool RaftAndFloodWatch::take_change() {
 
 bool RaftAndFloodWatch::settled(const Cluster<RaftAndFlood>& cluster) const {
   return raft_.settled(raft_of(cluster)) && flood_.settled(flood_of(cluster));
+}
+
+ServiceState RaftAndFloodWatch::service(const Cluster<RaftAndFlood>& cluster) const {
+  return raft_.service(raft_of(cluster));
 }
 
 void RaftAndFloodWatch::finished(Instant now, const Cluster<RaftAndFlood>& cluster) {

@@ -47,6 +47,9 @@ class RaftAndFloodWatch {
   [[nodiscard]] bool settled(const Cluster<RaftAndFlood>& cluster) const;
   void judge_quiet(Instant, const Cluster<RaftAndFlood>&) {}
   void finished(Instant now, const Cluster<RaftAndFlood>& cluster);
+  [[nodiscard]] ServiceState service(const Cluster<RaftAndFlood>& cluster) const;
+  [[nodiscard]] std::uint64_t service_changes() const { return raft_.service_changes(); }
+  static constexpr auto complete_figures = RaftWatch::complete_figures;
   [[nodiscard]] std::optional<Instant> leader_since() const { return raft_.leader_since(); }
   [[nodiscard]] std::optional<std::pair<NodeId, Instant>> elected() const {
     return raft_.elected();

@@ -41,6 +41,10 @@ bool Limit::admits(double number) const {
   return !std::isnan(number) && (low <= number && number <= high) != negated;
 }
 
+bool Limit::admits_at_least(double number) const {
+  return admits(number) && (none || (negated ? number > high : high == endless));
+}
+
 Limit read_limit(const Value& value, FigureKind kind) {
   return limit_in(value.json().is_string() ? value.string() : value.json().dump(), value, kind);
 }

@@ -19,6 +19,8 @@ struct Limit {
   std::string text;  // as it was written
 
   [[nodiscard]] bool admits(double number) const;
+  // Whether it admits this number and every higher one.
+  [[nodiscard]] bool admits_at_least(double number) const;
 };
 
 // A time may have any unit, and is in ms without one; a share may be in %.

@@ -40,6 +40,7 @@ void DecisionCosts::step_ends() {
   totals_.bytes += host_.channels->counts.bytes - before_step_->bytes;
   before_step_.reset();
   if (!std::exchange(has_decided_, false)) return;
+  longest_gap_ = std::max(longest_gap_, host_.faults.world().now() - until_decision_.at);
   until_decision_ = totals_;
   until_decision_.at = host_.faults.world().now();
 }
@@ -55,11 +56,20 @@ std::optional<Instant> DecisionCosts::resumed_at(const std::vector<NodeId>& node
   return last;
 }
 
+// Whether the run ends while a decision is unusually late.
+bool DecisionCosts::awaits_decision(const sim::Outcome& outcome) const {
+  if (host_.faults.world().now() - until_decision_.at <= longest_gap_ * 2) return false;
+  return host_.scenario.format->byzantine->progress == Progress::continuous ||
+         std::isnan(outcome.figure("recovery_ms"));
+}
+
 void DecisionCosts::add_figures(sim::Outcome& outcome) const {
   const sim::ProtocolFormat& format = *host_.scenario.format;
   std::uint64_t slots = 0;
   for (const auto& [node, decider] : deciders_) slots = std::max(slots, decider.slots);
-  const auto& [messages, bytes, round, at] = until_decision_;
+  const bool is_open = slots > 0 && awaits_decision(outcome);
+  const auto& [messages, bytes, round, decided_at] = is_open ? totals_ : until_decision_;
+  const Instant at = is_open ? host_.faults.world().now() : decided_at;
   const double rounds =
       round ? static_cast<double>(*round) - static_cast<double>(format.byzantine->first_round) + 1
             : NAN;
@@ -70,6 +80,7 @@ void DecisionCosts::add_figures(sim::Outcome& outcome) const {
     if (std::ranges::count(format.figures, figure) == 0) continue;
     outcome.figures.emplace_back(figure.name,
                                  slots == 0 ? NAN : totals[i] / static_cast<double>(slots));
+    if (is_open && !std::isnan(totals[i])) outcome.lower_bounds.emplace_back(figure.name);
   }
 }
 

@@ -32,6 +32,8 @@ class DecisionCosts {
   void add_figures(sim::Outcome& outcome) const;
 
  private:
+  [[nodiscard]] bool awaits_decision(const sim::Outcome& outcome) const;
+
   // Of the honest nodes.
   struct Totals {
     std::uint64_t messages = 0, bytes = 0;
@@ -49,6 +51,7 @@ class DecisionCosts {
   Totals totals_, until_decision_;
   std::optional<Totals> before_step_;  // the run's counts, during the step of an honest node
   bool has_decided_ = false;           // in this step
+  Duration longest_gap_;               // before a decision
 };
 
 }  // namespace lockstep::byzantine

@@ -366,7 +366,7 @@ class Environment final : public FaultableSimulation, public Console<typename P:
     if (run.scenario.expect.claims.recovers_each_within) step.collect_violations();
     run.recovery.disturbed(run.now, run.scenario.final_phase);
     run.quiet_checks = {};
-    run.changed = true;
+    run.changed = run.service_is_outdated = true;
     if constexpr (provides::disturbed<P>) step.watch.disturbed();
     if (run.connections) run.connections->links_change();
   }

@@ -60,6 +60,7 @@ class CheckedStep {
     const NodeId self = run_.id(nodes.endpoint_of(n));
     const std::uint32_t wiped = nodes[n].disk.wiped();
     nodes[n].machine.emplace(factory.make(self, seed, wiped));
+    run_.changed = run_.service_is_outdated = true;
     if (!nodes.is_copy(n)) show_start<P>(watch, run_.now, self, records, wiped);
   }
 
@@ -105,7 +106,8 @@ class CheckedStep {
     if (run.observed || !watch.violations().empty()) collect_violations();
     if (!watch.take_change()) return;
     run.changed = true;
-    if (!nodes.is_copy(n)) run.vacancies.note(run.now, n, leads(*nodes[n].machine));
+    if (!nodes.is_copy(n) && run.vacancies.note(run.now, n, leads(*nodes[n].machine)))
+      run.service_is_outdated = true;
   }
 
   // As apply() and verify(), for a client.
@@ -135,7 +137,8 @@ class CheckedStep {
 
   // Call this after watch.crashed(), once the state machine is gone.
   [[gnu::cold]] void finish_crash(std::uint32_t n) {
-    run_.changed = watch.take_change() || run_.changed;
+    (void)watch.take_change();
+    run_.changed = run_.service_is_outdated = true;
     run_.vacancies.note(run_.now, n, false);
     if (run_.observed) observe(n, nullptr);
     if (!watch.violations().empty()) collect_violations();

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "sim/scenario/formats.hpp"
 #include "sim/world/faults/conditions.hpp"
@@ -21,11 +22,12 @@ class ClusterChecks {
   // network has been quiet for `recovers_within`, the checker examines every further change.
   void check_recovery() {
     run_.changed = false;
+    follow_service();
     if (run_.scenario.expect.claims.recovers_each_within)
       run_.claims.connected(step_.cluster().groups);
     if constexpr (provides::elected<P>) check_elections();
-    const bool by_agreement =
-        !run_.recovery.waiting_since && !run_.recovery.recovered && !run_.recovery.agreed;
+    const bool by_agreement = !run_.recovery.waiting_since && !run_.recovery.recovered &&
+                              !run_.recovery.agreed && !run_.recovery.outage_since;
     const auto& bound = run_.scenario.expect.recovers_within;
     const bool quiet =
         P::Watch::judges_quiet && bound &&
@@ -64,12 +66,35 @@ class ClusterChecks {
     run_.begin_outcome(outcome, P::has_clients && !provides::has_registers<P>);
     step_.watch.add_witnesses(run_.witnesses);
     step_.watch.add_figures(outcome.figures);
+    if constexpr (provides::complete_figures<P>)
+      step_.watch.complete_figures(run_.now, run_.timeline, outcome);
     run_.finish_outcome(outcome);
     if constexpr (provides::list_checks<P>) step_.watch.list_checks(outcome.checks);
     return outcome;
   }
 
  private:
+  void follow_service() {
+    if constexpr (provides::service<P>) {
+      const std::uint64_t changes = step_.watch.service_changes();
+      if (std::exchange(service_changes_, changes) != changes) run_.service_is_outdated = true;
+    }
+    if (std::exchange(run_.service_is_outdated, false)) note_service();
+  }
+
+  [[gnu::noinline]] void note_service() {
+    ServiceState state;
+    if constexpr (provides::service<P>) {
+      state = step_.watch.service(step_.cluster());
+    } else {
+      const auto leads = [this](std::uint32_t n) { return run_.vacancies.leads(n); };
+      state = service_without_quorum(step_.cluster().groups, leads);
+    }
+    state.elections += run_.vacancies.promotions();
+    run_.timeline.note(run_.now, state);
+    run_.recovery.note_service(state.serves, run_.now, run_.channels.counts.last_loss);
+  }
+
   [[gnu::cold]] void note_liveness() {
     QuietChecks& quiet = run_.quiet_checks;
     const auto& bound = run_.scenario.expect.recovers_within;
@@ -117,6 +142,7 @@ class ClusterChecks {
   RunState& run_;
   CheckedStep<P>& step_;
   bool reported_election_ = false;
+  std::uint64_t service_changes_ = 0;
   std::optional<Instant> quiet_at_;  // the first change in the quiet period
 };
 

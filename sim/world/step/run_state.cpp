@@ -12,9 +12,9 @@
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/evidence.hpp"
 #include "sim/world/faults/targets.hpp"
+#include "sim/world/relapse.hpp"
 #include "sim/world/stalls.hpp"
 #include "sim/world/verdict.hpp"
-#include "sim/world/workload/window.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -109,12 +109,14 @@ void RunState::end_trace() { options.listener(std::move(traced)); }
 void RunState::begin_outcome(Outcome& outcome, bool checks_linearizability) {
   if (engine) engine->finish(stopped, outcome);
   recovery.finished();
+  note_final_stall(scenario, load.history(), now, recovery);
   if (!stopped && !is_ignored(scenario, "recovery")) {
     judge_recovery(scenario.expect, recovery, now, violations, outcome);
     judge_stalls(scenario, load.history(),
                  {recovery.calm_since, now, channels.counts.last_loss,
                   !faults.is_even() || !channels.links().untouched(), nodes_missing},
                  violations, outcome);
+    judge_relapses(scenario.expect, recovery, now, violations, outcome);
   }
   if (checks_linearizability)
     judge_history(scenario.expect, load.history(), now, violations, outcome, options.search_steps);
@@ -138,11 +140,10 @@ void RunState::finish_outcome(Outcome& outcome) {
   if (endpoints.clients > 0) {
     // The final reads of servers have no fixed time, and count as operations of a client.
     const Instant load_end = scenario.final_reads ? std::min(now, *scenario.final_phase) : now;
-    add_client_figures(load.history(), load_end, outcome.figures);
-    add_window_figures(scenario.workload, load.history(), load_end, outcome.figures);
+    add_client_figures(scenario.workload, load.history(), load_end, timeline.down_since(), outcome);
   }
   if (scenario.format != nullptr && has_role(*scenario.format, "leader"))
-    vacancies.add_figures(now, outcome.figures);
+    timeline.add_leader_figures(now, outcome);
   if (times_are_simulated(options)) {
     channels.add_meters(now, meters);
     disk_meters.finish(now);

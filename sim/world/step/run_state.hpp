@@ -41,8 +41,9 @@ struct RunState {
   // Whether the run was stopped, or has met `until.recovered_for`.
   [[nodiscard, gnu::always_inline]] bool ends_early() const {
     const auto& wait = scenario.until.recovered_for;
-    return stopped || (wait && recovery.recovered && faults.none_ahead() &&
-                       now - *recovery.recovered >= *wait && !awaits_operations());
+    return stopped ||
+           (wait && recovery.recovered && !recovery.outage_since && faults.none_ahead() &&
+            now - *recovery.recovered >= *wait && !awaits_operations());
   }
   // Whether a user's service has served one kind of operation, but still owes another.
   [[nodiscard, gnu::cold]] bool awaits_operations() const;
@@ -112,6 +113,8 @@ struct RunState {
   bool nodes_missing = false;     // at the end, some node is down or paused
   mutable Instant awaited_until;  // awaits_operations() looks at the history again from then on
   std::unique_ptr<Connections> connections;  // on top of `channels`; null if the nodes use none
+  ServiceTimeline timeline;
+  bool service_is_outdated = true;  // by a fault, a start or a change of leader
 };
 
 // Lets a fabric drive the agenda of a run.

@@ -70,7 +70,7 @@ class ElectionReader {
         {"failures_noted", count("node_failed")},
         {"recoveries_noted", count("node_recovered")},
         {"last_coordinator", chief_ ? *chief_ + 1.0 : 0.0},
-        {"last_coordinator_ms", chief_ ? since_.since_start().milliseconds() : 0.0}};
+        {"last_coordinator_ms", chief_ ? since_.since_start().milliseconds() : std::nan("")}};
     found_.figures.assign(std::begin(figures), std::end(figures));
     return std::move(found_);
   }

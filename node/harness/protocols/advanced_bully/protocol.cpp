@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -112,7 +113,6 @@ NodeStatus AdvancedBullyProtocol::read_status(std::uint32_t node, const nlohmann
   member.leader = number_in(status, "leader");
   const auto may_act = status.find("may_act"), struck = status.find("struck");
   member.may_act = may_act != status.end() && *may_act == true;
-  if (member.may_act) vacancy_ = std::max(vacancy_, at - std::exchange(acted_, at).value_or(at));
   struck_ = struck_ || (struck != status.end() && !struck->empty());
   return {at, role, newest};
 }
@@ -196,6 +196,23 @@ bool AdvancedBullyProtocol::agreed(const std::vector<sim::EndpointSet>& groups) 
   return sim::AdvancedBullyRules::settled(elections);
 }
 
+// Once a node is banned, the quorum is smaller than the table says. The lease decides then.
+bool AdvancedBullyProtocol::serves(const std::vector<sim::EndpointSet>& groups,
+                                   const sim::Links& links) const {
+  for (std::uint32_t n = 0; n < members_.size(); ++n) {
+    if (!members_[n].may_act) continue;
+    std::set<NodeId> reached;
+    for (const auto other : sim::reached_by(n, groups, &links)) reached.emplace(other + 1);
+    if (!reached.empty() && (struck_ || everybody_.elects(reached))) return true;
+  }
+  return false;
+}
+
+void AdvancedBullyProtocol::complete_figures(Instant ended, const sim::ServiceTimeline& timeline,
+                                             sim::Outcome& outcome) const {
+  timeline.set_longest_vacancy(ended, outcome);
+}
+
 std::optional<Instant> AdvancedBullyProtocol::leader_since(
     const std::vector<sim::TracedFault>&) const {
   std::optional<Instant> since;
@@ -228,7 +245,7 @@ Conclusion AdvancedBullyProtocol::conclude(const std::vector<sim::TracedFault>& 
   if (resigned_) found.witnesses.insert("handed_over");
   if (struck_) found.witnesses.insert("offender_struck");
   if (tokens_.any()) found.witnesses.insert("action_taken");
-  found.figures.emplace_back("longest_vacancy_ms", vacancy_.milliseconds());
+  found.figures.emplace_back("longest_vacancy_ms", std::nan(""));  // see complete_figures()
   found.figures.emplace_back("actions_answered", static_cast<double>(tokens_.answers()));
   for (const auto& more : {violations_, trails_.violations(), tokens_.violations()})
     found.violations.insert(found.violations.end(), more.begin(), more.end());

@@ -47,6 +47,10 @@ class AdvancedBullyProtocol final : public Protocol {
   // As the simulator has it: in each group that can elect one leads and all follow, in one epoch;
   // in the others nobody may act.
   [[nodiscard]] bool agreed(const std::vector<sim::EndpointSet>& groups) const override;
+  [[nodiscard]] bool serves(const std::vector<sim::EndpointSet>& groups,
+                            const sim::Links& links) const override;
+  void complete_figures(Instant ended, const sim::ServiceTimeline& timeline,
+                        sim::Outcome& outcome) const override;
   [[nodiscard]] std::optional<Instant> leader_since(
       const std::vector<sim::TracedFault>& faults) const override;
 
@@ -81,8 +85,6 @@ class AdvancedBullyProtocol final : public Protocol {
   Tokens tokens_;
   std::vector<NodeEvent> roles_;  // seen in
   std::vector<sim::Violation> violations_;
-  std::optional<Instant> acted_;  // somebody said that it may act, latest
-  Duration vacancy_;              // the longest between two of those
   bool resigned_ = false, struck_ = false;
 };
 

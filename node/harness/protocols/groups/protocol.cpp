@@ -263,6 +263,12 @@ bool GroupsProtocol::agreed(const std::vector<sim::EndpointSet>& groups) const {
   return led >= map_.groups.size();
 }
 
+// A node tells only how many groups it leads. A leader without a quorum soon steps down.
+bool GroupsProtocol::serves(const std::vector<sim::EndpointSet>& groups,
+                            const sim::Links& /*links*/) const {
+  return !groups.empty() && agreed(groups);
+}
+
 Conclusion GroupsProtocol::conclude(const std::vector<sim::TracedFault>& /*faults*/,
                                     Instant /*ended*/) {
   Conclusion seen;

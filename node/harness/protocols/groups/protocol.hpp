@@ -37,6 +37,8 @@ class GroupsProtocol final : private RaftSide, public RaftProtocol {
   [[nodiscard]] std::unique_ptr<Client> client(const ClientSetting& setting) override;
   [[nodiscard]] bool order(NodeProcess& node, const std::string& verb) override;
   [[nodiscard]] bool agreed(const std::vector<sim::EndpointSet>& groups) const override;
+  [[nodiscard]] bool serves(const std::vector<sim::EndpointSet>& groups,
+                            const sim::Links& links) const override;
 
   void ends(const std::vector<sim::EndpointSet>& /*groups*/, Instant /*calm_since*/) override {
     calls_.over = true;

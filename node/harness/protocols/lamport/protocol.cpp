@@ -122,6 +122,18 @@ bool LamportProtocol::agreed(const std::vector<sim::EndpointSet>& groups) const 
   });
 }
 
+bool LamportProtocol::serves(const std::vector<sim::EndpointSet>& groups,
+                             const sim::Links& links) const {
+  const bool is_multicast = config_.mode == lamport::Mode::multicast;
+  const std::size_t needed = is_multicast ? members_.size() : members_.size() / 2 + 1;
+  for (std::uint32_t n = 0; n < members_.size(); ++n) {
+    if ((is_multicast || members_[n].leader == n + 1) &&
+        sim::reached_by(n, groups, &links).size() >= needed)
+      return true;
+  }
+  return false;
+}
+
 std::optional<Instant> LamportProtocol::leader_since(const std::vector<sim::TracedFault>&) const {
   const auto leads = [](const Member& member) { return member.role == "coordinator"; };
   if (std::count_if(members_.begin(), members_.end(), leads) != 1) return std::nullopt;

@@ -34,6 +34,8 @@ class LamportProtocol final : public Protocol {
 
   // Each group follows one of its own: the Bully needs no majority.
   [[nodiscard]] bool agreed(const std::vector<sim::EndpointSet>& groups) const override;
+  [[nodiscard]] bool serves(const std::vector<sim::EndpointSet>& groups,
+                            const sim::Links& links) const override;
   [[nodiscard]] std::optional<Instant> leader_since(
       const std::vector<sim::TracedFault>&) const override;
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -116,6 +117,21 @@ bool RaftProtocol::agreed(const std::vector<sim::EndpointSet>& groups) const {
     }
   }
   return false;
+}
+
+bool RaftProtocol::serves(const std::vector<sim::EndpointSet>& groups,
+                          const sim::Links& links) const {
+  for (std::uint32_t n = 0; n < members_.size(); ++n) {
+    if (members_[n].role != "leader") continue;
+    const std::size_t reached = sim::reached_by(n, groups, &links).size();
+    if (2 * reached > members_.size()) return true;
+  }
+  return false;
+}
+
+void RaftProtocol::complete_figures(Instant /*ended*/, const sim::ServiceTimeline& timeline,
+                                    sim::Outcome& outcome) const {
+  if (timeline.down_since()) sim::set_figure("stable_leader_ms", std::nan(""), outcome);
 }
 
 std::optional<Instant> RaftProtocol::leader_since(

@@ -34,6 +34,10 @@ class RaftProtocol : public Protocol {
 
   // One leader, its log committed, and every node that it reaches follows it.
   [[nodiscard]] bool agreed(const std::vector<sim::EndpointSet>& groups) const override;
+  [[nodiscard]] bool serves(const std::vector<sim::EndpointSet>& groups,
+                            const sim::Links& links) const override;
+  void complete_figures(Instant ended, const sim::ServiceTimeline& timeline,
+                        sim::Outcome& outcome) const override;
   [[nodiscard]] std::optional<Instant> leader_since(
       const std::vector<sim::TracedFault>& faults) const override;
 

@@ -1,0 +1,166 @@
+#include "sim/world/serving.hpp"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <cmath>
+#include <string>
+
+#include "sim/world/runs_for_tests.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+Outcome run_with_faults(const std::string& protocol, const std::string& faults,
+                        Overrides more = {}) {
+  more.insert(more.begin(), {{"protocol", protocol}, {"duration", "10 s"}});
+  if (protocol == "advanced_bully") more.emplace_back("config.profile", "lan");
+  return outcome_of_story(R"("faults": [)" + faults + "]", more);
+}
+
+bool violates_recovery(const Outcome& outcome) {
+  return std::ranges::count(outcome.violations, "recovery", &Violation::rule) == 1;
+}
+
+Instant at_ms(std::int64_t ms) { return Instant() + milliseconds(ms); }
+
+TEST_CASE("the first outage counts only towards the total, and an open one up to the end") {
+  Outages outages;
+  CHECK(outages.total(at_ms(50)) == milliseconds(50));
+  CHECK(!outages.longest(at_ms(50)));
+  outages.note(at_ms(100), true);
+  outages.note(at_ms(200), false);
+  outages.note(at_ms(210), false);
+  outages.note(at_ms(230), true);
+  CHECK(outages.longest(at_ms(300)) == milliseconds(30));
+  outages.note(at_ms(400), false);
+  CHECK(outages.longest(at_ms(410)) == milliseconds(30));
+  CHECK(outages.longest(at_ms(1000)) == milliseconds(600));
+  CHECK(outages.total(at_ms(1000)) == milliseconds(730));
+}
+
+TEST_CASE("a planned outage counts as soon as a failure prolongs it") {
+  Outages outages;
+  outages.note(at_ms(0), true);
+  outages.note(at_ms(100), false, true);
+  outages.note(at_ms(110), true);
+  CHECK(!outages.longest(at_ms(200)));
+  outages.note(at_ms(200), false, true);
+  outages.note(at_ms(205), false, false);
+  outages.note(at_ms(206), false, true);
+  outages.note(at_ms(500), true);
+  CHECK(outages.longest(at_ms(600)) == milliseconds(300));
+}
+
+TEST_CASE("a cluster that loses its quorum permanently has not recovered") {
+  for (const char* protocol : {"raft", "lamport", "advanced_bully", "groups", "one_leader"}) {
+    CAPTURE(protocol);
+    const Outcome outcome = run_with_faults(protocol, R"({"at": "4 s", "crash": ["n1", "n2"]})",
+                                            {{"expect.recovers_within", "3 s"}});
+    CHECK(violates_recovery(outcome));
+    CHECK(std::isnan(outcome.figure("recovery_ms")));
+    CHECK(outcome.figure("failover_ms") == 6000);
+    CHECK(outcome.is_lower_bound("failover_ms"));
+    CHECK(outcome.is_lower_bound("leaderless_ms"));
+  }
+}
+
+TEST_CASE("a cluster that serves on for a moment after the last fault has not recovered") {
+  const std::string silence =
+      R"({"at": "4 s", "traitor": {"who": ["n1", "n2"], "does": [{"silent": {}}]}})";
+  const Overrides four{{"nodes", "4"}, {"expect.recovers_within", "2 s"}};
+  const Outcome outcome = run_with_faults("advanced_bully", silence, four);
+  CHECK(violates_recovery(outcome));
+  CHECK(std::isnan(outcome.figure("recovery_ms")));
+  CHECK(outcome.figure("longest_vacancy_ms") > 4000);
+  CHECK(outcome.is_lower_bound("longest_vacancy_ms"));
+
+  const Overrides patient{{"nodes", "4"}, {"expect.recovers_within", "8 s"}};
+  CHECK(run_with_faults("advanced_bully", silence, patient).verdict == RunVerdict::undecided);
+}
+
+TEST_CASE("recovery includes the failover that a fault causes later") {
+  const std::string stall = R"({"at": "4 s", "stall_disk": "leader"})";
+  const Overrides writes{{"workload", R"({"clients": 1, "script": [
+      {"at": "3999 ms", "client": "c1", "put": {"x": "a"}}]})"}};
+  const Outcome outcome = run_with_faults("raft", stall, writes);
+  REQUIRE(outcome.figure("leaders_elected") == 2);
+  CHECK(outcome.figure("recovery_ms") ==
+        doctest::Approx(outcome.figure("stable_leader_ms") - 4000));
+}
+
+TEST_CASE("a failover counts from the cut or the pause, and needs an election") {
+  for (const char* fault :
+       {R"({"at": "4 s", "isolate": "leader"})", R"({"at": "4 s", "pause": "leader"})"}) {
+    const Outcome outcome = run_with_faults("raft", fault);
+    CHECK(outcome.figure("failover_ms") ==
+          doctest::Approx(outcome.figure("stable_leader_ms") - 4000));
+    CHECK(outcome.lower_bounds.empty());
+  }
+  const Outcome brief =
+      run_with_faults("raft", R"({"at": "4 s", "pause": "leader", "for": "20 ms"})");
+  CHECK(std::isnan(brief.figure("failover_ms")));
+  CHECK(brief.figure("leaderless_ms") == doctest::Approx(brief.figure("first_leader_ms") + 20));
+  CHECK(std::isnan(run_with_faults("groups", "").figure("failover_ms")));
+}
+
+TEST_CASE("a lower bound satisfies lower limits only") {
+  const auto verdict_of = [](const char* limit) {
+    return run_with_faults("raft", R"({"at": "9 s", "pause": "all"})",
+                           {{"expect.figures.failover_ms", limit}})
+        .verdict;
+  };
+  for (const char* limit : {"< 1000 s", "<= 1 s", "1 s", "0..9 s", "none", "!= 2 s", "> 1 s"})
+    CHECK(verdict_of(limit) == RunVerdict::violated);
+  for (const char* limit : {">= 1 s", "> 900 ms", "!= none", "!= 0"})
+    CHECK(verdict_of(limit) == RunVerdict::pass);
+}
+
+TEST_CASE("an instant that never came has no value") {
+  const Outcome paused = run_with_faults("raft", R"({"at": "4 s", "pause": "all"})");
+  CHECK(std::isnan(paused.figure("stable_leader_at_ms")));
+  const Outcome alone = run_with_faults("advanced_bully", "", {{"down", R"(["n1", "n2"])"}});
+  CHECK(std::isnan(alone.figure("last_coordinator_at_ms")));
+  CHECK(alone.figure("longest_vacancy_ms") == 10'000);
+  CHECK(alone.is_lower_bound("longest_vacancy_ms"));
+  CHECK(std::isnan(run_with_faults("lamport", "").figure("longest_wait_ms")));
+}
+
+TEST_CASE("waits that are open at the end count") {
+  const Overrides load{{"workload", R"({"clients": 2, "rate": "50 /s", "window": "8 s"})"}};
+  const Outcome dead = run_with_faults("raft", R"({"at": "5 s", "crash": "all"})", load);
+  CHECK(dead.figure("availability") == doctest::Approx(0.5).epsilon(0.03));
+  CHECK(dead.figure("success_share") == doctest::Approx(0.5).epsilon(0.05));
+  CHECK(dead.figure("latency_max_ms") > 4800);
+  for (const char* name : {"latency_p90_ms", "latency_max_ms", "window_latency_mean_ms"})
+    CHECK(dead.is_lower_bound(name));
+  CHECK(dead.figure("window_operations_not_ok") > 100);
+  CHECK(run_with_faults("raft", "", load).lower_bounds.empty());
+
+  const Overrides multicast{{"workload.clients", "2"}, {"config.mode", "multicast"}};
+  const Outcome log = run_with_faults("lamport", R"({"at": "5 s", "crash": "n3"})", multicast);
+  CHECK(log.figure("longest_wait_ms") > 4000);
+  CHECK(log.is_lower_bound("longest_wait_ms"));
+
+  const Overrides disks{{"workload.clients", "2"}, {"disk.bandwidth", "100 MB/s"}};
+  const Outcome stalled = run_with_faults("raft", R"({"at": "2 s", "stall_disk": "n3"})", disks);
+  CHECK(stalled.figure("disk_wait_ms") > 100);
+  CHECK(stalled.is_lower_bound("disk_wait_ms"));
+}
+
+TEST_CASE("a deadline for each fault is not met by a cluster that ends without a majority") {
+  const Overrides each{{"expect.recovers_each_within", "2 s"}};
+  CHECK(run_with_faults("raft", R"({"at": "4 s", "crash": "all"})", each).verdict ==
+        RunVerdict::undecided);
+  CHECK(run_with_faults("bully", R"({"at": "4 s", "crash": ["n2", "n3"]})", each).verdict ==
+        RunVerdict::pass);
+}
+
+TEST_CASE("a follower that cannot send still follows its coordinator") {
+  const Overrides deadline{{"expect.recovers_within", "3 s"}};
+  const char* const mute = R"({"at": "2 s", "cut": {"from": "n1", "to": "rest"}})";
+  CHECK(run_with_faults("bully", mute, deadline).verdict == RunVerdict::pass);
+}
+
+}  // namespace
+}  // namespace lockstep::sim
