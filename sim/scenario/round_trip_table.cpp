@@ -142,10 +142,14 @@ class RoundTripTable {
     return std::nullopt;
   }
   [[nodiscard]] std::optional<std::size_t> source_column() const {
-    return column_named({"from", "source", "src", "origin", "sender"}, SIZE_MAX);
+    return column_named(
+        {"from", "source", "src", "origin", "sender", "origen", "origem", "origine", "quelle"},
+        SIZE_MAX);
   }
   [[nodiscard]] std::optional<std::size_t> destination_column(std::size_t source) const {
-    return column_named({"to", "destination", "dst", "dest", "target", "receiver"}, source);
+    return column_named({"to", "destination", "dst", "dest", "target", "receiver", "destino",
+                         "destinazione", "ziel"},
+                        source);
   }
 
   // The first row. A name that differs from that of a row only in case or punctuation is replaced.
@@ -243,6 +247,72 @@ class RoundTripTable {
     }
   }
 
+  // The cells of a column below the first row.
+  template <class Test>
+  [[nodiscard]] std::ptrdiff_t count_cells(std::size_t column, const Test& test) const {
+    return std::count_if(rows_.begin() + 1, rows_.end(),
+                         [&](const TableRow& row) { return test(row.cell(column)); });
+  }
+
+  [[nodiscard]] bool holds_times(std::size_t column) const {
+    const auto is_word = [](const std::string& cell) {
+      return !looks_like_time(cell) && !means_no_value(cell);
+    };
+    return count_cells(column, looks_like_time) > count_cells(column, is_word);
+  }
+
+  // In a list of pairs, a region that is the destination of one row is the source of another.
+  [[nodiscard]] bool share_names(std::size_t from, std::size_t to) const {
+    std::set<std::string> sources;
+    for (std::size_t i = 1; i < rows_.size(); ++i) {
+      if (rows_[i].cell(from) != rows_[i].cell(to)) sources.insert(rows_[i].cell(from));
+    }
+    return count_cells(to, [&](const std::string& cell) { return sources.contains(cell); }) > 0;
+  }
+
+  // The columns of the sources and the destinations. Headings decide, and otherwise the cells do.
+  [[nodiscard]] std::pair<std::size_t, std::size_t> region_columns(bool has_heading) const {
+    const auto from = has_heading ? source_column() : std::nullopt;
+    const auto to = has_heading ? destination_column(from.value_or(SIZE_MAX)) : std::nullopt;
+    std::pair best(from.value_or(first_), to.value_or(first_ + 1));
+    if ((from && to) || (best.first != best.second && share_names(best.first, best.second)))
+      return best;
+    constexpr std::size_t most_columns = 16;
+    std::vector<std::pair<std::size_t, bool>> filled;  // columns, and whether they hold words
+    for (std::size_t i = first_; i < std::min(rows_.front().cells.size(), first_ + most_columns);
+         ++i) {
+      if (count_cells(i, [](const std::string& cell) { return cell.empty(); }) == 0)
+        filled.emplace_back(i, !holds_times(i));
+    }
+    int best_rank = 0;
+    for (const auto& [a, a_has_words] : filled) {
+      for (const auto& [b, b_has_words] : filled) {
+        if (a == b || from.value_or(a) != a || to.value_or(b) != b) continue;
+        const int rank = (share_names(a, b) ? 2 : 0) + (a_has_words && b_has_words ? 1 : 0);
+        if (rank <= best_rank) continue;
+        best_rank = rank;
+        best = {a, b};
+      }
+    }
+    return best;
+  }
+
+  // If no heading tells: the only column of times, or else the only one whose cells have a unit.
+  [[nodiscard]] std::optional<std::size_t> only_column_of_times(std::size_t from,
+                                                                std::size_t to) const {
+    const auto has_unit = [](const std::string& cell) {
+      return looks_like_time(cell) && cell.back() == 's';
+    };
+    std::vector<std::size_t> times, with_units;
+    for (std::size_t column = first_; column < rows_.front().cells.size(); ++column) {
+      if (column == from || column == to || !holds_times(column)) continue;
+      times.push_back(column);
+      if (count_cells(column, has_unit) > 0) with_units.push_back(column);
+    }
+    if (times.size() > 1) times = with_units;
+    return times.size() == 1 ? std::optional(times.front()) : std::nullopt;
+  }
+
   [[nodiscard]] std::size_t value_column(std::size_t from, std::size_t to) const {
     const TableRow& head = rows_.front();
     std::multimap<int, std::size_t, std::greater<>> ranked;
@@ -253,6 +323,10 @@ class RoundTripTable {
     if (ranked.empty() || from == to) refuse_form();
     const auto [rank, best] = *ranked.begin();
     if (ranked.size() == 1) return best;
+    // Without shared names or headings, the table may be anything but a list of pairs.
+    if (rank == 0 && (source_column() || share_names(from, to))) {
+      if (const auto only = only_column_of_times(from, to)) return *only;
+    }
     if (rank == 0 && !source_column()) refuse_form();
     // Beside "time_ms", a bare "ping" may be a counter.
     const bool may_count =
@@ -268,9 +342,9 @@ class RoundTripTable {
 
   void read_pairs() {
     const TableRow& head = rows_.front();
-    const bool has_heading = !looks_like_time(head.cell(first_ + 2));
-    const std::size_t from = has_heading ? source_column().value_or(first_) : first_;
-    const std::size_t to = has_heading ? destination_column(from).value_or(first_ + 1) : first_ + 1;
+    const bool has_heading =
+        !looks_like_time(head.cell(first_ + 2)) && !looks_like_time(head.cell(first_));
+    const auto [from, to] = region_columns(has_heading);
     const std::size_t value = value_column(from, to);
     if (has_heading) column_ = head.cells[value];
     heading_ += column_;

@@ -33,6 +33,12 @@ COLUMNS = {
     "src,dst,rtt_ms\nA,B,80\nA,B,0": "without the zeros",
     "rtt_ms,to,from\n80,B,A\n120,C,A\n60,C,B": "",
     "ms,To,From\n80,B,A": "",
+    "Latencia Promedio,Origen,Destino\n80 ms,A,B\n120 ms,A,C\n60 ms,B,C": "",
+    "Origen,Destino,Latencia Promedio,Notas\nA,B,80 ms,de noche\nA,C,120 ms,\nB,C,60 ms,2 intentos": "'Latencia",
+    "Uwagi,Czas,Od,Do\nnoc,80,A,B\nrano,120,A,C\nnoc,60,B,C": "'Czas'",
+    "Od,Proby,Czas,Do\nA,3,80 ms,B\nA,5,120 ms,C\nB,3,60 ms,C": "'Czas'",
+    "Czas,Od,Do\n80,A,B": "",
+    "80 ms,A,B\n120 ms,A,C\n60 ms,B,C": "",
     "RTT (MS),a,b,CE\nA,0,80,120\nB,80,0,60\nCe,120,60,0": "",
 }
 MISTAKES = {
@@ -47,6 +53,7 @@ MISTAKES = {
     "src,dst,rtt_v4,rtt_v6\na,b,1,2": "cell C1: cannot tell which column",
     "ping,src,dst,time_ms\n1,a,b,80": "cannot tell which column",
     "src,dst,avg_jitter_ms,loss\na,b,1,2": "cannot tell which column",
+    "Origen,Destino,Ida,Vuelta\na,b,1,2": "cannot tell which column",
     "src,dst,jitter_ms\na,b,1": "'jitter_ms' is not a round trip",
     "throughput (MB/s),a,b\na,0,1\nb,1,0": "is not a round trip",
     "1\n" * 500_000: "expected a file of regions",
