@@ -57,7 +57,8 @@ def check_whole(context):
 
 def check_points(checks, rows, points):
     axes = ["config.election_timeout", "network.latency"]
-    checks.equal(list(points[0]), "point,figure,n,mean,p1,p10,p50,p90,p99,max".split(",") + axes,
+    checks.equal(list(points[0]), "point,figure,n,mean,p1,p10,p50,p90,p99,max".split(",") + axes +
+                 ["n_runs", "n_not_passed", "n_lower_bounds"],
                  "columns of points.csv")
     for point in points:
         run = next(row for row in rows if row["point"] == point["point"])

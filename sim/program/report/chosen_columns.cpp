@@ -23,6 +23,9 @@ Grouped ChosenColumns::of(Grouped all, const nlohmann::ordered_json& manifest) {
   for (Group& group : all.groups) {
     auto samples = std::exchange(group.samples, {});
     for (const std::size_t place : places) group.samples.push_back(std::move(samples[place]));
+    auto bounds = std::exchange(group.lower_bounds, {});
+    bounds.resize(columns.size());
+    for (const std::size_t place : places) group.lower_bounds.push_back(std::move(bounds[place]));
   }
   return all;
 }

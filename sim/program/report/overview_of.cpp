@@ -16,6 +16,7 @@
 #include "sim/program/report/chosen_columns.hpp"
 #include "sim/program/results/stamps.hpp"
 #include "sim/program/results/sweep/home.hpp"
+#include "sim/program/results/tables/result_remarks.hpp"
 #include "sim/program/results/tables/rows.hpp"
 #include "sim/report/report.hpp"
 #include "sim/world/trace/history_reader.hpp"
@@ -92,19 +93,50 @@ std::map<std::string, std::string> points_in_words(const Grouped& runs) {
   return points;
 }
 
-void add_figures(Grouped& to, const OrderedJson& figures) {
+void add_figures(Grouped& to, const OrderedJson& summary) {
   if (to.groups.empty()) to.groups.push_back({});
   Group& group = to.groups[0];
+  ++group.runs;
+  group.not_passed += said(summary, "verdict") != "pass";
+  const OrderedJson figures = summary.value("figures", OrderedJson::object());
+  const auto bounds = summary.value("lower_bounds", std::set<std::string>());
   for (const auto& [name, value] : figures.items()) {
-    if (!value.is_number()) continue;
     const auto at = std::find(to.columns.begin(), to.columns.end(), name);
     const auto place = static_cast<std::size_t>(at - to.columns.begin());
     if (at == to.columns.end()) {
       to.columns.push_back(name);
       group.samples.emplace_back();
+      group.lower_bounds.emplace_back();
     }
+    if (!value.is_number()) continue;
+    if (bounds.contains(name)) group.lower_bounds[place].push_back(group.samples[place].size());
     group.samples[place].push_back(value.get<double>());
   }
+}
+
+// Removes the rows of the metrics that no run of a protocol has, such as those of the protocols
+// that it is compared with. Returns a note that names these metrics.
+std::string remove_absent_metrics(StatsTable& table) {
+  const auto axis =
+      static_cast<std::size_t>(std::ranges::find(table.by, "protocol") - table.by.begin());
+  const auto protocol = [&](const StatsRow& row) {
+    return axis < row.key.size() ? row.key[axis] : "";
+  };
+  std::set<std::pair<std::string, std::string>> present;
+  for (const StatsRow& row : table.rows) {
+    if (row.summary.n > 0) present.emplace(protocol(row), row.column);
+  }
+  std::map<std::string, std::set<std::string>> absent;
+  std::erase_if(table.rows, [&](const StatsRow& row) {
+    if (present.contains({protocol(row), row.column})) return false;
+    absent[protocol(row)].insert(row.column);
+    return true;
+  });
+  std::string note;
+  for (const auto& [name, metrics] : absent)
+    note += fmt::format("no run{} has a value of {}; ", name.empty() ? "" : " of " + name,
+                        fmt::join(metrics, ", "));
+  return note;
 }
 
 void add_groups(Grouped& to, Grouped from) {
@@ -119,6 +151,7 @@ void add_groups(Grouped& to, Grouped from) {
     }
     auto& samples = at->samples[0];
     samples.insert(samples.end(), group.samples[0].begin(), group.samples[0].end());
+    at->unanswered += group.unanswered;
   }
 }
 
@@ -192,6 +225,8 @@ class Collector {
       add_table(title + ": latency", pool.latencies, pool.manifest);
     }
     columns_.require_found();
+    remarks_.print();
+    page_.remarks = remarks_.lines();
     const std::size_t count = page_.questions.size();
     page_.title = count == 1
                       ? page_.questions[0].title
@@ -217,9 +252,13 @@ class Collector {
     if (std::find(order_.begin(), order_.end(), title) == order_.end()) order_.push_back(title);
     const OrderedJson figures = summary.value("figures", OrderedJson::object());
     pools_[title].manifest = manifest;
-    add_figures(pools_[title].figures, figures);
-    if (said(figures, "operations_ok") != "0" && said(figures, "operations_ok") != "0.0" &&
-        figures.contains("operations_ok"))
+    add_figures(pools_[title].figures, summary);
+    remarks_.add(folder / "summary.json");
+    const auto has_some = [&](const char* name) {
+      return figures.contains(name) && figures[name].is_number() && figures[name] > 0;
+    };
+    if (has_some("operations_ok") || has_some("operations_failed") ||
+        has_some("operations_unknown"))
       add_groups(pools_[title].latencies, group_result(folder / "history.ndjson", {}));
     add_broken(folder, manifest, summary);
   }
@@ -244,6 +283,7 @@ class Collector {
   void add_sweep(const fs::path& folder) {
     Grouped runs = group_result(folder / "runs.csv", {});
     for (const std::string& note : runs.notes) fmt::print(stderr, "{}\n", note);
+    remarks_.add(folder / "runs.csv");
     fs::path named = fs::weakly_canonical(folder);
     if (begun_from(named.filename().string())) named = named.parent_path();
     const std::string name = named.filename().string();
@@ -330,17 +370,16 @@ class Collector {
     if (wanted_.paper && wanted_.columns.empty()) return;
     const Grouped chosen = columns_.of(std::move(all), manifest);
     StatsTable table = stats_of({chosen}, wanted_.how);
-    // A protocol lacks the figures of those that it is compared with.
-    if (wanted_.columns.empty() && !chosen.of_operations)
-      std::erase_if(table.rows, [](const StatsRow& row) { return row.summary.n == 0; });
+    std::string note;
+    if (wanted_.columns.empty() && !chosen.of_operations) note = remove_absent_metrics(table);
     // What one compares, the points of one figure, stands together.
     const auto place = [&](const StatsRow& row) {
       return std::find(chosen.columns.begin(), chosen.columns.end(), row.column);
     };
     std::stable_sort(table.rows.begin(), table.rows.end(),
                      [&](const StatsRow& a, const StatsRow& b) { return place(a) < place(b); });
-    std::string note = fmt::format("interval of the mean: bootstrap, {} resamples, seed {}",
-                                   wanted_.how.resamples, wanted_.how.seed);
+    note += fmt::format("interval of the mean: bootstrap, {} resamples, seed {}",
+                        wanted_.how.resamples, wanted_.how.seed);
     // Beside a figure's table, which may tell the like of a window of time, it says what it means.
     const OrderedJson known = manifest.value("figures", OrderedJson::object());
     for (const std::string& column : chosen.columns) {
@@ -373,6 +412,7 @@ class Collector {
 
   OverviewWanted wanted_;
   ChosenColumns columns_;
+  ResultRemarks remarks_;
   Overview page_;
   std::vector<std::string> order_;  // titles of scenarios with runs
   std::map<std::string, Pool> pools_;

@@ -1,6 +1,7 @@
 // report: one page over several runs and sweeps, to be read offline or sent to somebody.
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <optional>
 #include <string_view>
 
@@ -9,6 +10,7 @@
 #include "sim/program/report/forms.hpp"
 #include "sim/program/report/overview_of.hpp"
 #include "sim/program/results/tables/compared_run.hpp"
+#include "sim/program/stats/bootstrap_flags.hpp"
 #include "sim/program/words.hpp"
 
 namespace lockstep::sim {
@@ -20,6 +22,7 @@ struct PageFlags {
   std::string form;  // "" or a template
   std::vector<std::string> columns;
   Bootstrap how;
+  std::vector<std::string> given;
 };
 
 bool ends_with_format(std::string_view out) {
@@ -32,6 +35,11 @@ int write_overview(const PageFlags& flags) {
   if (!flags.form.empty() && ends_with_format(out))
     throw BadUsage(fmt::format("--template {} writes a folder; name one with --out", flags.form));
   Overview overview = overview_of(flags.results, {flags.columns, !flags.form.empty(), flags.how});
+  // Only a table of statistics has a note. That of an experiment has none.
+  if (std::ranges::all_of(overview.tables, [](const auto& table) { return table.note.empty(); }))
+    warn_of_bootstrap_flags(
+        flags.given, flags.form.empty() ? "these results give no table of statistics"
+                                        : "a paper has tables of statistics only with --column");
   if (!flags.form.empty()) return write_ieee(overview, out);
   if (has_extension(out, ".pdf")) return write_pdf(std::move(overview), out);
   return write_html(overview, out);
@@ -56,6 +64,7 @@ Word report_word() {
   word.flag("--seed N", flags.how.seed, "random seed for the bootstrap confidence intervals");
   word.flag("--resamples N", within(flags.how.resamples, 1, 1'000'000),
             "number of bootstrap resamples");
+  word.given = &flags.given;
   word.runs([&] { return write_overview(flags); });
   return word;
 }

@@ -9,6 +9,8 @@
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/terminal.hpp"
 #include "sim/program/results/tables/compared_run.hpp"
+#include "sim/program/results/tables/incomplete_values.hpp"
+#include "sim/program/results/tables/result_remarks.hpp"
 #include "sim/program/words.hpp"
 #include "sim/world/trace/story.hpp"
 
@@ -46,20 +48,23 @@ Json json_of(const ComparedRun& run) {
           {"availability", share_json(run.served.time)},
           {"success_share", share_json(run.served.operations)},
           {"figures", run.figures},
+          {"lower_bounds", run.lower_bounds},
           {"latencies", latencies},
           {"disturbances", disturbances}};
 }
 
-// A count as it is, a measure with two digits, "-" where there is none.
+// A count as it is, a measure with two digits, "-" where the run has no such metric.
 std::string figure(const ComparedRun& run, const char* name, const char* unit) {
   const auto found = run.figures.find(name);
-  if (found == run.figures.end() || !found->is_number()) return "-";
-  return *unit == '\0' ? fmt::format("{:.0f}", found->get<double>())
-                       : fmt::format("{:.2f} {}", found->get<double>(), unit);
+  if (found == run.figures.end()) return "-";
+  if (!found->is_number()) return no_value_text;
+  return at_least(std::ranges::count(run.lower_bounds, name) > 0,
+                  *unit == '\0' ? fmt::format("{:.0f}", found->get<double>())
+                                : fmt::format("{:.2f} {}", found->get<double>(), unit));
 }
 
 void row(const std::string& label, const std::string& first, const std::string& second) {
-  fmt::print("{:<34}{:>18}{:>18}\n", label, first, second);
+  fmt::print("{:<33} {:>18} {:>17}\n", label, first, second);
 }
 
 bool has_clients(const Runs& runs) { return runs[0].has_clients || runs[1].has_clients; }
@@ -90,6 +95,14 @@ void print_figures(const Runs& runs) {
     if (runs[0].figures.contains(name) || runs[1].figures.contains(name))
       row(label, figure(runs[0], name, unit), figure(runs[1], name, unit));
   }
+  // Whatever else was still open at the end of a run.
+  std::set<std::string> open;
+  for (const auto& run : runs) open.insert(run.lower_bounds.begin(), run.lower_bounds.end());
+  for (const auto& line : lines) open.erase(line[1]);
+  for (const std::string& name : open) {
+    const char* const unit = name.ends_with("_ms") ? "ms" : "";
+    row(name, figure(runs[0], name.c_str(), unit), figure(runs[1], name.c_str(), unit));
+  }
   if (!has_clients(runs)) return;
   row("availability", share_text(runs[0].served.time), share_text(runs[1].served.time));
   row("operations ok, share", share_text(runs[0].served.operations),
@@ -100,13 +113,16 @@ void print_latencies(const Runs& runs) {
   std::set<std::string> verbs;
   for (const auto& run : runs) {
     for (const auto& [verb, of] : run.latencies) verbs.insert(verb);
+    verbs.insert(run.verbs.begin(), run.verbs.end());
   }
   if (verbs.empty()) return;
   fmt::print("\n{}\n", emphasised("latency in ms: p50, p90, p99"));
   for (const auto& verb : verbs) {
     const auto text = [&](const ComparedRun& run) {
       const auto found = run.latencies.find(verb);
-      if (found == run.latencies.end()) return std::string("-");
+      if (found == run.latencies.end())
+        return std::string(
+            (verb == "all" ? run.has_clients : run.verbs.contains(verb)) ? no_value_text : "-");
       const auto& of = found->second;
       return fmt::format("{:.1f} {:.1f} {:.1f}", of.p50, of.p90, of.p99);
     };
@@ -131,7 +147,8 @@ void print_recoveries(const Runs& runs) {
     const auto* const told = at(runs[0]) != nullptr ? at(runs[0]) : at(runs[1]);
     const auto text = [&](const ComparedRun& run) -> std::string {
       const auto* const one = at(run);
-      if (one == nullptr || !one->recovery) return "-";
+      if (one == nullptr) return "-";
+      if (!one->recovery) return no_value_text;
       return (one->kind == told->kind ? "" : one->kind + " ") + rounded(*one->recovery);
     };
     std::string label = fmt::format("  {:.3f} s {}", told->at.since_start().seconds(), told->text);
@@ -173,6 +190,9 @@ Word compare_word() {
   word.flag("--json", flags.json, "print only one JSON object");
   word.runs([&] {
     const Runs runs{load_compared_run(flags.first), load_compared_run(flags.second)};
+    ResultRemarks remarks;
+    for (const auto& run : runs) remarks.add(std::filesystem::path(run.folder) / "summary.json");
+    remarks.print();
     if (flags.json) {
       fmt::print("{}\n", Json{{"runs", {json_of(runs[0]), json_of(runs[1])}}}.dump());
     } else {

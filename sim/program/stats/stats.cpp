@@ -1,10 +1,13 @@
 // stats: what sweeps and runs measured, in numbers that say how sure they are.
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <sstream>
 
 #include "sim/program/common/exit_codes.hpp"
+#include "sim/program/results/tables/result_remarks.hpp"
 #include "sim/program/results/tables/rows.hpp"
+#include "sim/program/stats/bootstrap_flags.hpp"
 #include "sim/program/words.hpp"
 
 namespace lockstep::sim {
@@ -15,6 +18,7 @@ struct StatsFlags {
   Wanted wanted;
   Bootstrap how;
   bool json = false, csv = false;
+  std::vector<std::string> given;
 };
 
 int print_stats(const StatsFlags& flags) {
@@ -23,8 +27,14 @@ int print_stats(const StatsFlags& flags) {
   for (const std::string& result : flags.results)
     grouped.push_back(group_result(result, flags.wanted));
   const StatsTable table = stats_of(grouped, flags.how);
-  for (const Grouped& result : grouped)
+  ResultRemarks remarks;
+  for (const Grouped& result : grouped) {
     for (const std::string& note : result.notes) fmt::print(stderr, "{}\n", note);
+    remarks.add(result.file);
+  }
+  remarks.print();
+  if (std::ranges::none_of(table.rows, [](const StatsRow& row) { return row.summary.n > 1; }))
+    warn_of_bootstrap_flags(flags.given, "no row has more than one value");
   if (flags.json)
     fmt::print("{}\n",
                stats_json(table).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
@@ -75,6 +85,7 @@ Word stats_word() {
             "number of bootstrap resamples");
   word.flag("--json", flags.json, "print only one JSON object");
   word.flag("--csv", flags.csv, "print CSV at full precision");
+  word.given = &flags.given;
   word.runs([&] { return print_stats(flags); });
   return word;
 }

@@ -106,6 +106,7 @@ Outcome outcome_in_summary(const Json& summary) {
     outcome.figures.emplace_back(
         figure.key(), figure.value().is_null() ? std::nan("") : figure.value().get<double>());
   }
+  outcome.lower_bounds = summary.value("lower_bounds", std::vector<std::string>());
   const CheckEvidence evidence = CheckEvidence::from_json(summary.at("judged"));
   outcome.steps = evidence.steps;
   outcome.decisions = evidence.decisions;

@@ -13,6 +13,7 @@
 #include "sim/program/results/sweep/home.hpp"
 #include "sim/program/results/sweep/rows.hpp"
 #include "sim/program/results/tables/csv_text.hpp"
+#include "sim/program/results/tables/incomplete_values.hpp"
 #include "sim/program/results/tables/kept_scenario.hpp"
 #include "sim/world/trace/json_text.hpp"
 
@@ -57,7 +58,7 @@ class RecordedFigures {
     }
   }
 
-  // Columns that only one of two versions has are no difference, nor are the words of `broke`.
+  // Columns that only one of two versions has are no difference, nor are the names of rules.
   void compare(std::uint64_t run, const std::string& table) {
     const auto lines = csv_lines(table);
     if (lines.at(1) == rows_.at(run)) return;
@@ -65,7 +66,8 @@ class RecordedFigures {
     const auto recorded = csv_fields(rows_.at(run));
     for (std::size_t c = 0; c < names.size(); ++c) {
       const std::size_t there = column_of(header_, names[c]);
-      if (names[c] != "broke" && there < recorded.size() && recorded[there] != fields.at(c))
+      const bool names_rules = names[c] == "broke" || names[c] == checks_judged_column;
+      if (!names_rules && there < recorded.size() && recorded[there] != fields.at(c))
         others_.insert(names[c]);
     }
   }

@@ -169,7 +169,10 @@ int finish(const SweepFlags& flags, const OpenedSweep& sweep, std::uint64_t not_
   std::error_code ignored;  // it was not there
   fs::remove(sweep.folder / incomplete_table, ignored);
   shards.remove();
-  if (!flags.quiet && flags.verbose) print_points(points);
+  if (!flags.quiet && flags.verbose) {
+    print_points(points);
+    fmt::print("{}", metrics_without_values(sweep.work.scenario, runs, points));
+  }
   if (!flags.quiet && !flags.verbose)
     fmt::print("{}", sweep_overview(sweep.work.scenario, runs, points));
   if (!flags.quiet) fmt::print("{}", findings);

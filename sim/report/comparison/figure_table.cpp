@@ -42,6 +42,9 @@ std::optional<FigureRows> quantiles_of_curves(const FigureRows& steps) {
   const auto column = static_cast<std::size_t>(names);
   FigureRows rows{{steps[0].begin(), found}};
   rows[0].insert(rows[0].end(), {"n", "min", "p50", "p90", "p99", "max"});
+  // From this column on, a figure counts the runs that lack a value or did not pass.
+  const auto counts = std::find(found, steps[0].end(), "n_total") - steps[0].begin();
+  rows[0].insert(rows[0].end(), steps[0].begin() + counts, steps[0].end());
   for (auto first = steps.begin() + 1; first != steps.end();) {
     auto& row = rows.emplace_back(first->begin(), first->begin() + names);
     const auto end = std::find_if(first, steps.end(), [&](const auto& step) {
@@ -50,6 +53,7 @@ std::optional<FigureRows> quantiles_of_curves(const FigureRows& steps) {
     row.push_back((*first)[column + 2]);
     for (const double q : {0.0, 0.5, 0.9, 0.99, 1.0})
       row.push_back(quantile_of_curve({first, end}, column, q));
+    row.insert(row.end(), first->begin() + counts, first->end());
     first = end;
   }
   return rows;
@@ -70,6 +74,8 @@ void drop_columns(FigureRows& rows, bool intervals) {
 std::string rounded_cell(const std::string& cell) {
   if (const auto to = cell.find(" to "); to != cell.npos)
     return rounded_cell(cell.substr(0, to)) + " to " + rounded_cell(cell.substr(to + 4));
+  if (const std::string bound = "at least "; cell.starts_with(bound))
+    return bound + rounded_cell(cell.substr(bound.size()));
   const auto value = text::parse_number<double>(cell);
   if (!value || cell.find('.') == cell.npos) return cell;
   if (*value > 0.999 && *value < 1) return fmt::format("{:.7g}", *value);

@@ -187,6 +187,10 @@ PaperPiece claim_piece(const Overview::Claim& claim) {
                                                  : "does not hold"));
 }
 
+PaperPiece remark_piece(const std::string& line) {
+  return paragraph_piece(fmt::format("Lockstep reported: ``{}''.", escaped_latex(line)));
+}
+
 PaperPiece broken_piece(const Overview::Broken& broken) {
   std::string latex = "{\\raggedright " + latex_code(broken.result) + ":";
   for (const auto& text : broken.texts) latex += " " + escaped_latex(text) + ".";
@@ -228,6 +232,8 @@ Paper paper_of(const Overview& overview, const std::vector<std::string>& figures
       for (std::size_t i = from; i < std::min(until, list.size()); ++i) add(list[i]);
     };
     each(overview.broken, [&](const auto& one) { paper.add(Section::broken, broken_piece(one)); });
+    each(overview.remarks,
+         [&](const auto& one) { paper.add(Section::experiments, remark_piece(one)); });
     each(overview.claims,
          [&](const auto& one) { paper.add(Section::conclusions, claim_piece(one)); });
     each(overview.questions, [&](const auto& one) { add_question(paper, overview, one); });

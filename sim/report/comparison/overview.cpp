@@ -113,6 +113,13 @@ void put_broken(PageText& out, const Overview& overview) {
   put(out, "</section>\n");
 }
 
+void put_remarks(PageText& out, const Overview& overview) {
+  if (overview.remarks.empty()) return;
+  put(out, "<section id=\"warnings\"><h2>Warnings</h2>\n<ul>");
+  for (const auto& line : overview.remarks) put(out, "<li>{}</li>", escaped_html(line));
+  put(out, "</ul>\n</section>\n");
+}
+
 // Between two marks, with the entities that XML itself has.
 std::string xml_text(std::string_view svg, std::string_view begin, std::string_view end) {
   const auto from = svg.find(begin);
@@ -142,13 +149,17 @@ std::string caption_of(const Overview::Figure& figure) {
 }
 
 bool looks_like_number(std::string_view text) {
-  return !text.empty() && text.find_first_not_of("0123456789.-+e to") == std::string_view::npos &&
+  if (text == "no value") return true;
+  if (constexpr std::string_view bound = "at least "; text.starts_with(bound))
+    text.remove_prefix(bound.size());
+  return !text.empty() && text.find_first_not_of("0123456789.-+e tof") == std::string_view::npos &&
          text.find_first_of("0123456789") != std::string_view::npos;
 }
 
 std::string render_overview(const Overview& overview) {
   PageText out;
   put_head(out, overview);
+  put_remarks(out, overview);
   put_questions(out, overview);
   if (!overview.figures.empty()) {
     put(out, "<section id=\"figures\"><h2>Figures</h2>\n");

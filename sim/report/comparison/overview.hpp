@@ -16,7 +16,7 @@ struct Overview {
   };
   struct Figure {
     std::string name, svg;
-    Table numbers = {};  // that it draws; no rows where they are not known
+    Table numbers = {};       // that it draws; no rows where they are not known
     std::string method = {};  // how it was measured, where an experiment drew it
   };
   struct Claim {
@@ -43,6 +43,7 @@ struct Overview {
   std::vector<Table> tables;  // statistics
   std::vector<Broken> broken;
   Table environment, commands;
+  std::vector<std::string> remarks = {};  // of all results, a line each
 };
 
 // Of a cell, which then stands on the right.

@@ -142,7 +142,9 @@ function buildAbout() {
   const table = (entries) => element('div', {className: 'table'}, element('table', {}, element('tbody', {},
     ...entries.map(([key, value]) => element('tr', {}, element('th', {scope: 'row'}, key.replaceAll('_', ' ')), element('td', {className: 'wide'}, shownValue(value)))))));
   box.append(table(plain));
-  const figures = Object.entries(run.summary?.figures || {});
+  const bounds = new Set(run.summary?.lower_bounds);
+  const figures = Object.entries(run.summary?.figures || {}).map(([name, value]) =>
+    [name, value === null ? 'no value' : bounds.has(name) ? `at least ${shownValue(value)}` : value]);
   if (figures.length) box.append(element('details', {}, element('summary', {}, `All ${figures.length} metrics`), table(figures)));
   const seen = run.summary?.witnesses || [];
   if (seen.length) box.append(element('p', {}, `Coverage conditions reached: ${seen.join(', ').replaceAll('_', ' ')}.`));

@@ -41,7 +41,8 @@ function buildCards(summary) {
   if (operations.total) {
     cards.push(['operations ok / failed / unknown', `${count(totals.ok)} / ${count(totals.failed)} / ${count(totals.unknown)}`]);
     if (totals.p50 >= 0) cards.push(['latency p50, p99', `${inWords(totals.p50)}, ${inWords(totals.p99)}`]);
-    if (totals.wait > 0) cards.push(['longest time without success', jump(`${inWords(totals.wait)} from ${clock(totals.waitFrom)}`, -1, totals.waitFrom)]);
+    const bound = totals.waitFrom + totals.wait >= run.duration ? 'at least ' : '';
+    if (totals.wait > 0) cards.push(['longest time without success', jump(`${bound}${inWords(totals.wait)} from ${clock(totals.waitFrom)}`, -1, totals.waitFrom)]);
   }
   cards.push(['seed', summary.seed], ['digest', summary.digest]);
   for (const [name, value] of cards)

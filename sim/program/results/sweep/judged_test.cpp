@@ -43,6 +43,57 @@ TEST_CASE("quantiles, shares and witnesses, of chosen points or of all together"
   }
 }
 
+JudgedSweep of_open_runs(const std::string& claim) {
+  return judge_sweep(story_with(sweep_claiming(claim)),
+                     "run,point,nodes,broke,lower_bounds,checks_judged,recovery_ms,bytes_sent\n"
+                     "0,0,3,,,recovery,100,1\n"
+                     "1,0,3,,,,200,1\n"
+                     "2,0,3,,recovery_ms,,300,1\n"
+                     "3,1,5,,,,100,1\n"
+                     "4,1,5,,,,,\n");
+}
+
+TEST_CASE("a claim about lower bounds holds only if it holds whatever the true values are") {
+  for (const auto& [claim, holds] : {std::pair{R"("mean": "recovery_ms", "is": "<= 1 s")", false},
+                                     {R"("mean": "recovery_ms", "is": "< 1 s")", false},
+                                     {R"("mean": "recovery_ms", "is": "100..1000 ms")", false},
+                                     {R"("mean": "recovery_ms", "is": "!= 500")", false},
+                                     {R"("mean": "recovery_ms", "is": "!= 100")", true},
+                                     {R"("mean": "recovery_ms", "is": ">= 200")", true},
+                                     {R"("mean": "recovery_ms", "is": "> 200")", false},
+                                     {R"("max": "recovery_ms", "is": "<= 1 s")", false},
+                                     {R"("median": "recovery_ms", "is": 200)", true},
+                                     {R"("mean": "bytes_sent", "is": 1)", true},
+                                     {R"("share": "recovery_ms > 500", "is": 0)", false},
+                                     {R"("share": "recovery_ms <= 500", "is": 1)", false},
+                                     {R"("share": "recovery_ms > 250", "is": "30..40 %")", true}}) {
+    const std::string said = claim;
+    CHECK_MESSAGE(of_open_runs(said + R"(, "where": {"nodes": 3})").broken.empty() == holds, said);
+  }
+  CHECK(says(of_open_runs(R"("max": "recovery_ms", "is": "< 1 s")").broken.at(0),
+             "it is at least 300 over 3 runs, of which 1 have only a lower bound"));
+}
+
+TEST_CASE("a run without a value does not lower the share of a bad result") {
+  for (const auto& [claim, holds] :
+       {std::pair{R"("share": "recovery_ms > 500", "is": "< 5 %")", false},
+        {R"("share": "recovery_ms > 500", "is": "<= 50 %")", true},
+        {R"("share": "recovery_ms > 500", "is": "> 0")", false},
+        {R"("share": "recovery_ms <= 500", "is": "50 %")", true},
+        {R"("share": "bytes_sent < 1", "is": 0)", false},
+        {R"("share": "recovery_ms = none", "is": "50 %")", true}}) {
+    const std::string said = claim;
+    CHECK_MESSAGE(of_open_runs(said + R"(, "where": {"nodes": 5})").broken.empty() == holds, said);
+  }
+}
+
+TEST_CASE("a claim about a rule that no run of a point checked gets a warning") {
+  const JudgedSweep judged = of_open_runs(R"("share": "recovery", "is": 0)");
+  REQUIRE(judged.warnings.size() == 1);
+  CHECK(says(judged.warnings[0], "at nodes = 5: no run checked 'recovery'"));
+  CHECK(of_four_runs(R"("share": "recovery", "is": 0)").warnings.empty());
+}
+
 TEST_CASE("a claim of no point or no figure is refused") {
   for (const auto& [claim, flaw] :
        {std::pair{R"("mean": "availability", "is": 1)", "this scenario has no metric"},

@@ -25,14 +25,15 @@ struct SweepRun {
                                  std::uint64_t variants = 1);
 [[nodiscard]] std::uint64_t sweep_size(const Scenario& scenario);
 
-// "run,point,<axes…>,seed,verdict,broke,digest,<figures…>". `broke`: the rules that broke, or why
-// else the run did not pass; empty where nothing did.
+// "run,point,<axes…>,seed,verdict,broke,lower_bounds,checks_judged,digest,<figures…>". `broke`: the
+// rules that broke, or why else the run did not pass; empty where nothing did.
 [[nodiscard]] std::string runs_header(const Scenario& scenario, const Outcome& sample);
 [[nodiscard]] std::string runs_row(const Scenario& scenario, const SweepRun& run,
                                    const Overrides& point, const Outcome& outcome);
 
 // "point,figure,n,mean,p1,p10,p50,p90,p99,max,<axes…>": a row a point and figure, of the runs that
-// have the figure. Throws std::runtime_error where `runs` is not such a table.
+// have the figure. If `runs` records lower bounds, "n_runs,n_not_passed,n_lower_bounds" follow.
+// Throws std::runtime_error where `runs` is not such a table.
 [[nodiscard]] std::string points_table(const std::string& runs);
 // Rows of several tables in the order of their runs. Throws std::runtime_error when headers differ
 // or a run is there twice.

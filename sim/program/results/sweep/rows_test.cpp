@@ -51,9 +51,10 @@ TEST_CASE("a row has the run, its point on every axis, the verdict, and each fig
   const Scenario scenario = sweep({{"nodes", {"3", "5"}}, {"network.loss", {"\"1/10\""}}}, 1);
   const Outcome found = outcome({{"a_ms", 1.5}, {"b", std::nan("")}, {"c", 1e300}});
   CHECK(runs_header(scenario, found) ==
-        "run,point,nodes,network.loss,seed,verdict,broke,digest,a_ms,b,c\n");
+        "run,point,nodes,network.loss,seed,verdict,broke,lower_bounds,checks_judged,digest,a_ms,b,"
+        "c\n");
   CHECK(runs_row(scenario, {1, 1, 10}, {{"nodes", "5"}, {"network.loss", "\"1/10\""}}, found) ==
-        "1,1,5,1/10,10,pass,,0000000000000abc,1.5,,1e+300\n");
+        "1,1,5,1/10,10,pass,,,,0000000000000abc,1.5,,1e+300\n");
 }
 
 TEST_CASE("a value with a comma, a quote or a line break is quoted, and a row of it is read back") {
@@ -66,11 +67,29 @@ TEST_CASE("a value with a comma, a quote or a line break is quoted, and a row of
         {R"("\"")", R"("""")"},
         {R"("two\nlines")", R"("""two\nlines""")"}}) {
     const std::string row = runs_row(scenario, {0, 0, 1}, {{"workload.mix", value}}, found);
-    CHECK(row == "0,0," + text + ",1,pass,,0000000000000abc,7\n");
+    CHECK(row == "0,0," + text + ",1,pass,,,,0000000000000abc,7\n");
     CHECK(points_table(runs_header(scenario, found) + row) ==
-          "point,figure,n,mean,p1,p10,p50,p90,p99,max,workload.mix\n0,a_ms,1,7,7,7,7,7,7,7," +
-              text + "\n");
+          "point,figure,n,mean,p1,p10,p50,p90,p99,max,workload.mix,n_runs,n_not_passed,n_lower_"
+          "bounds\n0,a_ms,1,7,7,7,7,7,7,7," +
+              text + ",1,0,0\n");
   }
+}
+
+TEST_CASE("a row lists its lower bounds and its judged checks, and a point counts such runs") {
+  const Scenario scenario = sweep({}, 2);
+  Outcome open = outcome({{"a_ms", 3}, {"max_a_ms", 5}});
+  open.lower_bounds = {"max_a_ms"};
+  open.checks.judged("log matching");
+  open.checks.judged("election safety");
+  open.checks.skipped("recovery", "the run ended early", "let it go on");
+  const std::string row = runs_row(scenario, {0, 0, 1}, {}, open);
+  CHECK(row == "0,0,1,pass,,max_a_ms,election safety; log matching,0000000000000abc,3,5\n");
+  Outcome dead = outcome({{"a_ms", std::nan("")}, {"max_a_ms", 5}});
+  dead.verdict = RunVerdict::undecided;
+  const auto points = csv_lines(
+      points_table(runs_header(scenario, open) + row + runs_row(scenario, {1, 0, 2}, {}, dead)));
+  CHECK(points.at(1) == "0,a_ms,1,3,3,3,3,3,3,3,2,1,0");
+  CHECK(points.at(2) == "0,max_a_ms,2,5,5,5,5,5,5,5,2,1,1");
 }
 
 TEST_CASE("a row says which rules broke, or why else the run did not pass") {

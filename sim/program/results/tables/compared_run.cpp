@@ -146,6 +146,7 @@ ComparedRun load_compared_run(const fs::path& folder) {
     run.seed = summary.at("seed").get<std::uint64_t>();
     run.ended = Instant(summary.at("ended_ns").get<std::int64_t>());
     run.figures = summary.at("figures");
+    run.lower_bounds = summary.value("lower_bounds", std::vector<std::string>());
   } catch (const json::exception& error) {
     broken(folder / "summary.json", 1, error.what());
   }
@@ -153,6 +154,7 @@ ComparedRun load_compared_run(const fs::path& folder) {
   run.disturbances = read_disturbances(folder / "trace.ndjson", history);
   run.has_clients = !history.empty();
   run.latencies = latencies_of(history);
+  for (const HistoryOperation& operation : history) run.verbs.insert(operation.verb);
   run.served = served_share(history, run.ended);
   return run;
 }

@@ -6,6 +6,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -46,6 +47,8 @@ struct ComparedRun {
   std::vector<Disturbance> disturbances;
   std::map<std::string, Latencies> latencies;  // by verb, and "all"; of operations that ended ok
   Served served;
+  std::vector<std::string> lower_bounds = {};  // names of figures
+  std::set<std::string> verbs = {};            // of all operations, whatever their outcome
 };
 
 // Throws NoRun and BrokenRun.

@@ -18,6 +18,7 @@
 #include "sim/base/stats/windows.hpp"
 #include "sim/program/results/sweep/home.hpp"
 #include "sim/program/results/tables/grouped_samples.hpp"
+#include "sim/program/results/tables/incomplete_values.hpp"
 #include "sim/world/trace/history_reader.hpp"
 
 namespace lockstep::sim {
@@ -239,7 +240,10 @@ Grouped group_csv(const CsvTable& csv, const Wanted& wanted) {
   const Texts& header = csv.header();
   for (const auto& name : out.by) by.push_back(column_place(csv.file, header, name));
   for (const auto& name : out.columns) columns.push_back(column_place(csv.file, header, name));
-  const auto verdict = find_column(header, "verdict");
+  const auto place_of = [&](const char* name) {
+    return static_cast<std::size_t>(find_column(header, name) - header.begin());
+  };
+  const std::size_t verdict = place_of("verdict"), bounds = place_of(lower_bounds_column);
   const bool decimal_commas = uses_decimal_commas(csv);
   Groups groups(columns.size());
   for (std::size_t row = 0; row < csv.table.size(); ++row) {
@@ -247,6 +251,8 @@ Grouped group_csv(const CsvTable& csv, const Wanted& wanted) {
     Texts key;
     for (const std::size_t place : by) key.push_back(fields[place]);
     Group& group = groups.at(key);
+    const bool has_bounds = bounds < fields.size() && !fields[bounds].empty();
+    if (has_bounds) group.lower_bounds.resize(columns.size());
     for (std::size_t c = 0; c < columns.size(); ++c) {
       const std::string& field = fields[columns[c]];
       if (decimal_commas && may_have_thousands_point(field))
@@ -255,10 +261,15 @@ Grouped group_csv(const CsvTable& csv, const Wanted& wanted) {
                                            csv.table.line(row), out.columns[c], field));
       const Quantity found = csv.quantity(field);
       if (found.kind == Quantity::Kind::text) csv.no_number(row, out.columns[c], field);
-      if (found.kind == Quantity::Kind::number) group.samples[c].push_back(found.value);
+      if (found.kind != Quantity::Kind::number) continue;
+      if (has_bounds && cell_lists(fields[bounds], header[columns[c]]))
+        group.lower_bounds[c].push_back(group.samples[c].size());
+      group.samples[c].push_back(found.value);
     }
-    out.not_passed += verdict != header.end() &&
-                      fields[static_cast<std::size_t>(verdict - header.begin())] != "pass";
+    if (verdict == header.size()) continue;
+    ++group.runs;
+    group.not_passed += fields[verdict] != "pass";
+    out.not_passed += fields[verdict] != "pass";
   }
   out.rows = csv.table.size();
   for (const std::string& note : csv.table.notes()) out.notes.push_back(csv.file + ": " + note);
@@ -357,6 +368,19 @@ Grouped group_history(const fs::path& file, const Wanted& wanted) {
   return out;
 }
 
+// The rows of a run's history or metrics.csv have no verdict of their own.
+void note_verdict_of_run(const fs::path& file, Grouped& out) {
+  if (file.filename() != "history.ndjson" && file.filename() != "metrics.csv" &&
+      file.filename() != "samples.csv")
+    return;
+  const fs::path path = fs::weakly_canonical(file).replace_filename("summary.json");
+  const auto summary = nlohmann::json::parse(std::ifstream(path), nullptr, false);
+  const auto verdict = summary.find("verdict");
+  if (verdict != summary.end() && verdict->is_string() && *verdict != "pass")
+    out.notes.push_back(fmt::format("{}: this run did not pass; its verdict is {}", out.result,
+                                    verdict->get<std::string>()));
+}
+
 // The file of a folder that has what is wanted.
 fs::path table_file(const fs::path& result, const Wanted& wanted) {
   if (!fs::is_directory(result)) return result;
@@ -375,12 +399,16 @@ fs::path table_file(const fs::path& result, const Wanted& wanted) {
 }  // namespace
 
 Grouped group_result(const fs::path& result, const Wanted& wanted) {
-  if (auto samples = group_samples(result, wanted)) return std::move(*samples);
+  if (auto samples = group_samples(result, wanted)) {
+    note_verdict_of_run(samples->file, *samples);
+    return std::move(*samples);
+  }
   const fs::path file = table_file(result, wanted);
   Grouped out = has_extension(file.string(), ".ndjson") ? group_history(file, wanted)
                                                         : group_csv(CsvTable(file), wanted);
   out.result = result.string();
   out.file = file.string();
+  note_verdict_of_run(file, out);
   return out;
 }
 

@@ -33,6 +33,10 @@ struct Group {
     std::map<std::string, std::pair<double, double>> runs;  // the sum and number of their samples
   };
   std::vector<SampledColumn> by_column = {};  // only of a samples.csv
+  std::size_t runs = 0;  // of a table of runs: its rows in this group, with or without a value
+  std::size_t not_passed = 0;  // runs
+  // For each of Grouped::columns, the places of the samples that are lower bounds; may be empty.
+  std::vector<std::vector<std::size_t>> lower_bounds = {};
 };
 
 struct Grouped {

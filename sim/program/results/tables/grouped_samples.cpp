@@ -82,6 +82,7 @@ class SampleGrouper {
     const auto seed = std::ranges::find(header, "seed");
     if (seed != header.end() && seed - header.begin() >= 2) axes_.assign(header.begin() + 2, seed);
     names_.insert(names_.end(), header.begin(), header.end());
+    verdict_ = static_cast<std::size_t>(std::ranges::find(header, "verdict") - header.begin());
   }
 
   [[nodiscard]] bool has(const std::string& metric) const { return metrics_.contains(metric); }
@@ -91,6 +92,7 @@ class SampleGrouper {
     check_size();
     read_sample_table(out_.file,
                       [&](SampleCells cells, std::size_t line) { add(std::move(cells), line); });
+    add_groups_without_samples();
     count_runs();
     return std::move(out_);
   }
@@ -148,6 +150,7 @@ class SampleGrouper {
     for (std::size_t c = 0; c < out_.columns.size(); ++c) {
       if (out_.columns[c] != metric && !(measured && out_.columns[c] == measured_latency)) continue;
       Group& group = group_for(cells, out_.columns[c]);
+      if (!has_passed(run) && counted_.emplace(group.key, run).second) ++group.not_passed;
       if (!answered) {
         group.by_column[c].unanswered += *count;
         continue;
@@ -165,6 +168,10 @@ class SampleGrouper {
       if (cells[place].empty() && place < sample_column::value) refuse_key(place, column);
       key.push_back(cells[place]);
     }
+    return group_at(std::move(key));
+  }
+
+  Group& group_at(SampleCells key) {
     const auto [at, added] = places_.try_emplace(key, out_.groups.size());
     if (!added) return out_.groups[at->second];
     Group& group = out_.groups.emplace_back();
@@ -185,13 +192,28 @@ class SampleGrouper {
                            : "leave it out of --by"));
   }
 
+  [[nodiscard]] bool has_passed(const std::string& run) const {
+    const auto found = runs_.find(run);
+    return found == runs_.end() || verdict_ >= found->second.size() ||
+           found->second[verdict_] == "pass";
+  }
+
+  // A point whose runs have no sample at all must not vanish from the table.
+  void add_groups_without_samples() {
+    if (std::ranges::any_of(by_, [](std::size_t place) { return place < sample_column::end; }))
+      return;
+    const std::size_t with_samples = out_.groups.size();
+    for (const auto& [run, cells] : runs_) {
+      SampleCells key;
+      for (const std::size_t place : by_) key.push_back(cells[place - sample_column::end]);
+      Group& group = group_at(key);
+      if (places_[key] >= with_samples && !has_passed(run)) ++group.not_passed;
+    }
+  }
+
   void count_runs() {
-    const auto verdict =
-        static_cast<std::size_t>(std::ranges::find(names_, "verdict") - names_.begin());
     out_.rows = sampled_.size();
-    if (verdict == names_.size()) return;
-    for (const std::string& run : sampled_)
-      out_.not_passed += runs_[run][verdict - sample_column::end] != "pass" ? 1U : 0U;
+    for (const std::string& run : sampled_) out_.not_passed += has_passed(run) ? 0U : 1U;
     if (sampled_.size() < runs_.size())
       out_.notes.push_back(fmt::format("{}: has the samples of {} of the {} runs", out_.file,
                                        sampled_.size(), runs_.size()));
@@ -203,6 +225,8 @@ class SampleGrouper {
   std::set<std::string> metrics_, sampled_;
   std::map<std::string, std::uint64_t> counts_;  // of samples with a value, by metric
   std::map<std::string, SampleCells> runs_;
+  std::size_t verdict_ = 0;                                // the place of that column in runs.csv
+  std::set<std::pair<SampleCells, std::string>> counted_;  // groups, with runs that did not pass
   std::vector<std::size_t> by_;
   std::map<SampleCells, std::size_t> places_;
 };

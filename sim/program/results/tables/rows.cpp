@@ -9,6 +9,7 @@
 #include "sim/base/stats/ecdf.hpp"
 #include "sim/base/stats/table_layout.hpp"
 #include "sim/program/results/tables/csv_text.hpp"
+#include "sim/program/results/tables/incomplete_values.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -35,8 +36,17 @@ StatsRow stats_row(const Grouped& of, const Group& group, std::size_t column,
   StatsRow row{of.result, group.key, of.columns[column], summarize(samples), 0, 0, 0, {}, {}};
   if (of.of_operations)
     row.unanswered = of.of_samples ? group.by_column[column].unanswered : group.unanswered;
+  row.runs = group.runs;
+  row.not_passed = group.not_passed;
   if (samples.empty()) return row;
   row.min = *std::min_element(samples.begin(), samples.end());
+  if (column < group.lower_bounds.size() && !group.lower_bounds[column].empty()) {
+    row.lower_bounds = group.lower_bounds[column].size();
+    Samples raised = samples;
+    for (const std::size_t place : group.lower_bounds[column]) raised[place] = beyond_any_value;
+    row.highest_min = *std::min_element(raised.begin(), raised.end());
+    row.highest = summarize(std::move(raised));
+  }
   const MeanInterval interval = mean_interval(independent_samples(group, column, row.summary), how);
   row.low = of.of_samples ? std::max(interval.low, row.min) : interval.low;
   row.high = of.of_samples ? std::min(interval.high, row.summary.max) : interval.high;
@@ -63,12 +73,36 @@ std::string shown_number(double value, int digits) {
 // Of people's tables: one column for both ends of the interval.
 bool for_people(int digits) { return digits != 0; }
 
+// A table for programs keeps its numbers plain, and counts the lower bounds in a column.
+std::string statistic_cell(const StatsRow& row, double value, double highest, int digits) {
+  if (row.summary.n == 0) return "";
+  return at_least(for_people(digits) && row.lower_bounds > 0 && highest > value,
+                  shown_number(value, digits));
+}
+
+std::string interval_cell(const StatsRow& row, int digits) {
+  if (row.summary.n == 0) return "";
+  if (row.lower_bounds > 0) return at_least(true, shown_number(row.low, digits));
+  return fmt::format("{} to {}", shown_number(row.low, digits), shown_number(row.high, digits));
+}
+
+void append_count(TextTable& cells, const char* name, const StatsTable& table,
+                  std::size_t StatsRow::*count) {
+  cells[0].emplace_back(name);
+  for (std::size_t i = 1; i < cells.size(); ++i)
+    cells[i].push_back(std::to_string(table.rows[i - 1].*count));
+}
+
+bool has_failed_runs(const StatsTable& table) {
+  return std::ranges::any_of(table.rows, [](const StatsRow& row) { return row.not_passed > 0; });
+}
+
 void insert_p999(TextTable& cells, std::ptrdiff_t place, const StatsTable& table, int digits) {
   cells[0].insert(cells[0].begin() + place, for_people(digits) ? "p99.9" : "p999");
   for (std::size_t i = 1; i < cells.size(); ++i) {
-    const Summary& summary = table.rows[i - 1].summary;
+    const StatsRow& row = table.rows[i - 1];
     cells[i].insert(cells[i].begin() + place,
-                    summary.n == 0 ? "" : shown_number(summary.p999, digits));
+                    statistic_cell(row, row.summary.p999, row.highest.p999, digits));
   }
 }
 
@@ -118,30 +152,34 @@ TextTable text_table(const StatsTable& table, int digits) {
   if (of_operations) header.push_back("unanswered");
   for (const StatsRow& row : table.rows) {
     std::vector<std::string> fields;
-    const auto add = [&](double value) {
-      fields.push_back(row.summary.n == 0 ? "" : shown_number(value, digits));
+    const auto add = [&](double value, double highest) {
+      fields.push_back(statistic_cell(row, value, highest, digits));
     };
     if (several) fields.push_back(row.result);
     fields.insert(fields.end(), row.key.begin(), row.key.end());
     fields.push_back(row.column);
-    fields.push_back(std::to_string(row.summary.n));
-    add(row.summary.mean);
-    if (!for_people(digits)) {
-      add(row.low);
-      add(row.high);
+    const Summary& found = row.summary;
+    fields.push_back(covered_runs(found.n, for_people(digits) ? row.runs : found.n));
+    add(found.mean, row.highest.mean);
+    if (for_people(digits)) {
+      if (found.n == 0) fields.back() = no_value_text;
+      fields.push_back(interval_cell(row, digits));
     } else {
-      fields.push_back(row.summary.n == 0 ? ""
-                                          : fmt::format("{} to {}", shown_number(row.low, digits),
-                                                        shown_number(row.high, digits)));
+      add(row.low, row.low);
+      add(row.high, row.high);
     }
-    for (const double value :
-         {row.summary.p50, row.summary.p90, row.summary.p99, row.min, row.summary.max})
-      add(value);
+    add(found.p50, row.highest.p50);
+    add(found.p90, row.highest.p90);
+    add(found.p99, row.highest.p99);
+    add(row.min, row.highest_min);
+    add(found.max, row.highest.max);
     if (two) fields.push_back(row.ks ? shown_number(*row.ks, digits) : "");
     if (of_operations)
       fields.push_back(row.unanswered ? std::to_string(*row.unanswered) : std::string());
     out.push_back(std::move(fields));
   }
+  if (for_people(digits) && has_failed_runs(table))
+    append_count(out, "not passed", table, &StatsRow::not_passed);
   return out;
 }
 
@@ -174,6 +212,14 @@ std::string stats_for_people(const StatsTable& table) {
 std::string stats_csv(const StatsTable& table) {
   TextTable cells = text_table(table, 0);
   if (table.has_tails) insert_p999(cells, std::ssize(cells[0]), table, 0);
+  const auto is_incomplete = [](const StatsRow& row) {
+    return row.summary.n < row.runs || row.lower_bounds > 0;
+  };
+  if (has_failed_runs(table) || std::ranges::any_of(table.rows, is_incomplete)) {
+    if (!table.has_tails) append_count(cells, "n_runs", table, &StatsRow::runs);
+    append_count(cells, "n_not_passed", table, &StatsRow::not_passed);
+    append_count(cells, "n_lower_bounds", table, &StatsRow::lower_bounds);
+  }
   std::string out;
   for (const auto& row : cells) {
     for (std::size_t i = 0; i < row.size(); ++i) out += (i == 0 ? "" : ",") + csv_field(row[i]);
@@ -209,7 +255,10 @@ Json stats_json(const StatsTable& table) {
                     {"min", value(row.min)},
                     {"max", value(row.summary.max)},
                     {"ks", row.ks ? Json(*row.ks) : Json(nullptr)},
-                    {"unanswered", row.unanswered ? Json(*row.unanswered) : Json(nullptr)}});
+                    {"unanswered", row.unanswered ? Json(*row.unanswered) : Json(nullptr)},
+                    {"n_runs", row.runs > 0 ? Json(row.runs) : Json(nullptr)},
+                    {"n_not_passed", row.not_passed},
+                    {"n_lower_bounds", row.lower_bounds}});
   }
   return {{"confidence", table.how.confidence},
           {"resamples", table.how.resamples},

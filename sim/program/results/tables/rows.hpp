@@ -23,6 +23,11 @@ struct StatsRow {
   // only with two results, in the rows of the second.
   std::optional<double> ks;
   std::optional<std::size_t> unanswered;  // of a history: operations beside the n
+  std::size_t runs = 0;  // of a table of runs: those of the group, with or without a value
+  std::size_t not_passed = 0, lower_bounds = 0;
+  // What the statistics would be if the true values behind the lower bounds were huge.
+  Summary highest = {};
+  double highest_min = 0;
 };
 
 struct StatsTable {
@@ -42,7 +47,8 @@ struct StatsTable {
 
 // The names of the columns, and for each row its fields; numbers in `digits` digits, all where it
 // is 0. The column `result` is there when there are several, `ks` when there are two, `unanswered`
-// with histories.
+// with histories. Columns that count runs are there when some lack a value, have a lower bound or
+// did not pass.
 using TextTable = std::vector<std::vector<std::string>>;
 [[nodiscard]] TextTable text_table(const StatsTable& table, int digits);
 
