@@ -325,6 +325,7 @@ simulator_test(sweeps.slurm full sweeps/slurm.py)
 simulator_test(plots.kinds default plots/plots_test.py WITH kinds PACKAGES plot)
 simulator_test(plots.distributions default plots/plots_test.py WITH distributions PACKAGES plot)
 simulator_test(plots.share_axes default plots/plots_test.py WITH share_axes PACKAGES plot)
+simulator_test(plots.incomplete default plots/plots_test.py WITH incomplete PACKAGES plot)
 simulator_test(plots full plots/plots_test.py PACKAGES plot report TIMEOUT 1200)
 
 add_executable(sample_pages EXCLUDE_FROM_ALL report/sample_pages.cpp)

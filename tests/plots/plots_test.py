@@ -16,7 +16,7 @@ ROOT = HERE.parent.parent
 sys.path[:0] = [str(ROOT / "tests/cli"), str(ROOT)]
 
 PARTS = ("twins", "kinds", "saved", "refusals", "files", "choices", "comparisons", "package", "papers", "speed",
-         "saturation", "distributions", "share_axes", "wording", "fallback_fonts")
+         "saturation", "distributions", "share_axes", "wording", "fallback_fonts", "incomplete")
 
 
 def main():

@@ -7,6 +7,7 @@ from __future__ import annotations
 import dataclasses
 import functools
 import pathlib
+import warnings
 from typing import TYPE_CHECKING, Any, Mapping, cast
 
 from ._internal.folders import Place, files_of, read_run, run_at
@@ -64,13 +65,31 @@ class Sweep(Folder):
         super().__init__(file.parent if file.name == "runs.csv" else file, table.manifest)
         self.axes: list[str] = table.axes
         self.checks = checks_in(self.manifest)
-        self.runs: DataFrame = table.columns(table.header).fillna({"broke": ""})
+        self._table = table
+        self.runs: DataFrame = table.columns(table.header).fillna(
+            {"broke": "", "lower_bounds": "", "checks_judged": ""})
 
     def broke(self, *names: str) -> Series[bool]:
-        """For each run, whether it violated one of these rules, or any rule. Refuses an unknown name."""
+        """For each run, whether it violated one of these rules, or any rule. Refuses an unknown name, and warns if
+        runs did not check the named rules."""
+        checked = self.checked(*names)
+        broke = cast("Series[bool]", plotting("frames").broke(self.runs, names, self._table))
+        if names and (unchecked := int((~checked & ~broke).sum())):
+            warnings.warn(f"{self.path}: {unchecked} of {len(broke)} runs did not check {' and '.join(names)}; "
+                          "select the others with checked()", stacklevel=2)
+        return broke
+
+    def checked(self, *names: str) -> Series[bool]:
+        """For each run, whether it checked all of these rules, or any rule. NA where the results do not record it."""
         if "broke" not in self.runs:
             raise NoInput(f"{self.path}: does not record which rules were violated; run the sweep again")
-        return cast("Series[bool]", plotting("frames").broke(self.runs, names, self.path))
+        return cast("Series[bool]", plotting("frames").checked(self.runs, names, self._table))
+
+    def is_lower_bound(self, metric: str) -> Series[bool]:
+        """For each run, whether its value includes an interval or an operation that was still open at the end."""
+        if metric not in self.runs:
+            raise BadSpec(f"{self.path}: has no metric '{metric}'; name a column of its runs")
+        return cast("Series[bool]", plotting("frames").is_lower_bound(self.runs, metric))
 
 
 class Run(Folder):
@@ -82,6 +101,7 @@ class Run(Folder):
         super().__init__(path, manifest)
         self.verdict: str = self.summary["verdict"]
         self.checks = checks_in(self.summary)
+        self.lower_bounds: list[str] = self.summary.get("lower_bounds", [])  # metrics whose true values may be higher
 
     @functools.cached_property
     def figures(self) -> Series[float]:

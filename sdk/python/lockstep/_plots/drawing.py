@@ -7,9 +7,9 @@ from typing import Any, Iterator
 
 import matplotlib.style
 
-from . import fonts, kinds, output, style
+from . import fonts, kinds, output, remarks, style
 from ..errors import UserError
-from .plot import chosen
+from .plot import chosen, warn_of_results
 from .results import Result
 
 
@@ -25,6 +25,8 @@ class Drawing:
         _, self._spec, sources = chosen(inputs, keys)
         module = kinds.module(self._spec.kind)
         self._drawn = module.data(self._spec, sources)
+        warn_of_results(self._spec, self._drawn, sources)
+        remarks.repeat(sources)
         with own_style():
             self.figure = output.figure(self._spec, self._drawn, module)
         self.table = self._drawn.table

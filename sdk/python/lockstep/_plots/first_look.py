@@ -110,13 +110,15 @@ def candidates_of(files: list[results.TableFile], asked: dict[str, Any]) -> list
 
 
 def most_telling(table: tables.Table, candidates: list[str]) -> str:
-    """One that varies, and that most runs and every point have, as every protocol of a comparison."""
+    """One that varies, and that most runs and every protocol of a comparison have. A point without a value is
+    no reason to draw something else."""
     def merit(name: str) -> tuple[bool, ...]:
         column = table.frame[name]
         if name == "broke":
             return (bool(0 < rules.broken(column, (), "").mean() < 1),) * 3
         has = column.notna()
-        everywhere = has.groupby([table.frame[tables.SWEEP], table.frame["point"]], observed=True).any().all()
+        subjects = [table.frame[axis] for axis in (tables.SWEEP, "protocol") if axis in table.axes]
+        everywhere = has.groupby(subjects, observed=True).any().all()
         return column.nunique() > 1, bool(everywhere and has.mean() >= 0.5), bool(has.any())
 
     return max(candidates, key=merit)

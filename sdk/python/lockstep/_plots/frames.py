@@ -5,7 +5,7 @@ from typing import Any, Sequence
 
 import pandas as pd
 
-from . import rules
+from . import results, rules
 from .run_folder import RunFolder
 
 NS_PER_MS = 1e6
@@ -16,8 +16,22 @@ def meanings(manifest: dict[str, Any]) -> pd.DataFrame:
     return told.reindex(columns=["kind", "unit", "meaning"])
 
 
-def broke(runs: pd.DataFrame, names: Sequence[str], path: pathlib.Path) -> pd.Series:
-    return pd.Series(rules.broken(runs["broke"], names, path) == 1, runs.index, name="broke")
+def broke(runs: pd.DataFrame, names: Sequence[str], file: results.TableFile) -> pd.Series:
+    marks = rules.broken(runs["broke"], names, file.path, rules.declared_in([file]))
+    return pd.Series(marks == 1, runs.index, name="broke")
+
+
+def checked(runs: pd.DataFrame, names: Sequence[str], file: results.TableFile) -> pd.Series:
+    """NA for the runs of which the results do not record it."""
+    broke(runs, names, file)  # refuses an unknown name
+    listed = runs[["broke"]].assign(**rules.judged_columns(file))
+    found = pd.Series(rules.checked(listed, names), runs.index, "boolean", "checked")
+    return found.mask(found & (listed[results.CHECKS_JUDGED].isna() | rules.may_be_unchecked(listed, names)))
+
+
+def is_lower_bound(runs: pd.DataFrame, metric: str) -> pd.Series:
+    listed = runs.get(results.LOWER_BOUNDS, pd.Series("", runs.index))
+    return pd.Series(rules.lists(listed, metric), runs.index, name=metric)
 
 
 def figures(summary: dict[str, Any]) -> pd.Series:
@@ -25,8 +39,7 @@ def figures(summary: dict[str, Any]) -> pd.Series:
 
 
 def runs(summary: dict[str, Any]) -> pd.DataFrame:
-    violated = "; ".join(dict.fromkeys(violation["rule"] for violation in summary["violations"]))
-    return pd.DataFrame([{"seed": summary["seed"], "verdict": summary["verdict"], "broke": violated,
+    return pd.DataFrame([{"seed": summary["seed"], "verdict": summary["verdict"], **results.listed_names(summary),
                           "digest": summary.get("digest"), **figures(summary)}])
 
 

@@ -6,7 +6,7 @@ import sys
 import time
 from typing import Any
 
-from . import choose, first_look, kinds, matrices, output, results, spec, tables
+from . import choose, first_look, kinds, matrices, output, remarks, results, spec, tables
 from ..errors import USAGE, BadSpec, NoInput, UserError
 from .._internal.installation import COMMAND
 from .kinds import common
@@ -118,6 +118,30 @@ def of_spec(file: str, given: list[results.Result], asked: dict[str, Any]) -> tu
     return found, sources
 
 
+def warn(text: str) -> None:
+    print(f"lockstep: warning: {text}", file=sys.stderr)
+
+
+def warn_of_unused(asked: dict[str, Any], kind: str, inputs: list[results.Result]) -> None:
+    """For a plot that is not drawn from a table."""
+    unused = [key for key in WITHOUT_SPEC if key in asked and (key != "kind" or asked[key] != kind)]
+    for key in unused:
+        flag = "broke" if isinstance(asked[key], dict) and "broke" in asked[key] else key
+        warn(f"--{flag} has no effect on a plot of kind {kind} of {inputs[0]}; leave it out, or plot a sweep or a "
+             "distribution, as with --kind bar --value latency_ms")
+
+
+def warn_of_results(found: spec.Spec, drawn: kinds.Drawn, sources: list[results.Result]) -> None:
+    """What the plot ignores or leaves out."""
+    if found["where"] and not drawn.selection:
+        warn(f"the filter on {' and '.join(found['where'])} was not applied, because this plot is not drawn from a "
+             "table; remove it, or plot a sweep or a distribution")
+    if found.kind in choose.RUN_KINDS and "omissions" not in drawn.extra and sources[0].name:
+        warn(f"the label '{sources[0].name}' has no effect on a plot of kind {found.kind}; leave it out")
+    for text in drawn.warnings:
+        warn(text)
+
+
 def chosen(inputs, asked):
     """(name, spec, results); the keys `asked` take the place of those that a spec has, or that would be chosen."""
     first, rest = inputs[0], inputs[1:]
@@ -147,6 +171,7 @@ def chosen(inputs, asked):
         if rest:
             raise BadSpec(f"{rest[0]}: one run at a time; {COMMAND} compare shows two")
         name, made = choose.for_run(first, asked.get("kind"))
+    warn_of_unused(asked, made["kind"], inputs)
     return name, spec.read(str(first), made | {key: asked[key] for key in asked if key not in WITHOUT_SPEC}), inputs
 
 
@@ -164,7 +189,7 @@ def command_of(options):
     return output.command_line(words + words_of_looks(options))
 
 
-def main(words):
+def main(words, repeats_remarks=True):
     options = parser().parse_args(words)
     start = time.monotonic()
     for flag in WITHOUT_SPEC:
@@ -177,9 +202,9 @@ def main(words):
     made = output.figure(found, drawn, module)
     paths = output.write(made, found, drawn, pathlib.Path(options.out) / (options.name or name),
                          options.format, command_of(options))
-    if found["where"] and not drawn.selection:
-        print(f"lockstep: warning: the filter on {' and '.join(found['where'])} was not applied, because this plot is "
-              "not drawn from a table; remove it, or plot a sweep or a distribution", file=sys.stderr)
+    warn_of_results(found, drawn, sources)
+    if repeats_remarks:
+        remarks.repeat(sources)
     if drawn.pooled:
         print(f"lockstep: pooled over {' and '.join(drawn.pooled)}; --where COLUMN=VALUE picks one value",
               file=sys.stderr)

@@ -22,6 +22,18 @@ from ..errors import BadSpec, NoInput
 
 __all__ = ["Place", "Result", "RunTable", "TableFile", "files_of", "named_tables", "of_word", "run_at", "steps_of"]
 
+# Columns of runs.csv that list names. The tables of earlier versions lack both.
+LOWER_BOUNDS, CHECKS_JUDGED = "lower_bounds", "checks_judged"
+
+
+def listed_names(summary: dict[str, Any]) -> dict[str, str]:
+    """The cells that a sweep has for the run with this summary."""
+    cells = {"broke": "; ".join(dict.fromkeys(violation["rule"] for violation in summary["violations"])),
+             LOWER_BOUNDS: "; ".join(summary.get("lower_bounds", ()))}
+    if "checks" in summary:
+        cells[CHECKS_JUDGED] = "; ".join(check["name"] for check in summary["checks"] if check["judged"])
+    return cells
+
 
 class TableFile:
     """A CSV table; if it is a sweep's, with what the manifest beside it tells."""
@@ -45,6 +57,11 @@ class TableFile:
             return dict(json.loads(saved_table.contents(path)))
         except (ValueError, TypeError):
             raise BadSpec(f"{path}: is incomplete; run the sweep again, or remove this file") from None
+
+    @functools.cached_property
+    def checks(self) -> list[dict[str, Any]] | None:
+        """The list of checks; None if these results have none."""
+        return self.manifest.get("checks")
 
     @property
     def scenario(self) -> dict[str, Any]:
@@ -90,7 +107,8 @@ class TableFile:
             try:
                 self._read.update(pd.read_csv(
                     self.saved.text, usecols=missing, keep_default_na=False, na_values=[""], index_col=False,
-                    dtype={"verdict": "category", "digest": str}, low_memory=False).items())
+                    dtype={"verdict": "category", "digest": str, LOWER_BOUNDS: str, CHECKS_JUDGED: str},
+                    low_memory=False).items())
             except pd.errors.ParserError as error:
                 said = str(error).strip().splitlines()[-1]
                 raise BadSpec(f"{self.path}: is not a complete CSV table: {said}; run the sweep again") from None
@@ -114,8 +132,8 @@ class RunTable(TableFile):
         self.manifest, summary = read_run(folder)
         self.path, self.of_sweep, self.axes = folder / "summary.json", True, []
         self.figures = list(summary.get("figures", {}))
-        row = {"run": 0, "point": 0, "seed": summary["seed"], "verdict": summary["verdict"],
-               "broke": "; ".join(dict.fromkeys(violation["rule"] for violation in summary["violations"]))}
+        row = {"run": 0, "point": 0, "seed": summary["seed"], "verdict": summary["verdict"], **listed_names(summary)}
+        self.checks = summary.get("checks")
         self._read = {name: pd.Series([value]) for name, value in row.items()} | {
             name: pd.Series([summary["figures"][name]], dtype=float) for name in self.figures}
         self.header = list(self._read)

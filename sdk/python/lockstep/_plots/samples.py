@@ -48,6 +48,7 @@ def read(sources: Sequence[results.Place], column: str, wanted: Sequence[str]) -
     keys = [key for key in KEYS if key in wanted]
     runs: tables.Table = tables.read(sources, ["run", *(name for name in wanted if name not in (*KEYS, column))])
     runs.frame[tables.RUN_INDEX] = np.arange(len(runs.frame))
+    runs.frame = runs.frame.drop(columns=results.LOWER_BOUNDS, errors="ignore")
     parts, start = [], 0
     for file in runs.files:
         rows, end = rows_of(file), start + len(file.columns(["run"]))
@@ -66,6 +67,12 @@ def read(sources: Sequence[results.Place], column: str, wanted: Sequence[str]) -
     if (count := int(frame[" count"].sum())) * 16 > os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE"):
         raise BadSpec(f"{runs.files[0].path.parent}: {count} samples do not fit in memory; check the column 'count' "
                       "of samples.csv, or use fewer runs")
+    # A point whose runs have no sample at all must not vanish from the figure.
+    point = pd.Series(list(zip(*(tables.texts(runs.frame[axis]) for axis in runs.axes))))
+    if not keys and len(absent := runs.frame[~point.isin(point.iloc[frame[tables.RUN_INDEX].unique()])]):
+        stand_ins = absent.assign(**{column: np.nan, " count": 1, tables.STAND_IN: True})
+        frame = pd.concat([frame.assign(**{tables.STAND_IN: False}), stand_ins]).sort_values(
+            tables.RUN_INDEX, kind="stable", ignore_index=True)
     frame = frame.loc[frame.index.repeat(frame.pop(" count"))].reset_index(drop=True)
     return dataclasses.replace(runs, frame=frame, rows_are="operations" if column in (LATENCY, WINDOW_LATENCY)
                                else "intervals of time" if column == THROUGHPUT else "samples")

@@ -22,7 +22,7 @@ from typing import Any
 
 import pandas as pd
 
-from . import bottleneck, intervals, output, plot, tables, units
+from . import bottleneck, intervals, output, plot, remarks, tables, units
 from .. import runs
 from .._internal import simulator
 from ..results import Sweep
@@ -151,6 +151,9 @@ class Peak:
     latency_ms: float
     bottleneck: str
     problem: str
+    n_runs: int = 0  # at this load
+    n_latency: int = 0  # of these, the runs that have a latency
+    n_lower_bounds: int = 0  # of the latency
 
 
 class Experiment:
@@ -299,7 +302,8 @@ class Experiment:
         text = "" if self.is_measured else self.find_bottleneck(curve, 1.5 * load if overloaded else load, end, scratch)
         low, high = intervals.of_mean(best[THROUGHPUT].to_numpy(dtype=float))
         return Peak(self.title(curve), units.number(str(best[self.axis].iloc[0])), best[THROUGHPUT].mean(), low, high,
-                    best[self.latency].mean(), text, "; ".join(problems))
+                    best[self.latency].mean(), text, "; ".join(problems), len(best),
+                    int(best[self.latency].count()), int(sweep.is_lower_bound(self.latency)[best.index].sum()))
 
     def plot_spec(self, folders: list[pathlib.Path]) -> dict[str, Any]:
         """Lines for the first axis and panels for the second. With more axes, each curve is a line."""
@@ -320,7 +324,9 @@ def describe(peak: Peak, experiment: Experiment, end: End) -> str:
     lines = [f"{peak.curve}: {'peak' if end is End.SATURATED else 'no peak found; reached'} "
              f"{peak.throughput_per_s:.1f}{interval} operations/s at {experiment.axis}={peak.load:g}"]
     if not math.isnan(peak.latency_ms):
-        lines[0] += f", {experiment.options.latency} latency {peak.latency_ms:.1f} ms"
+        bound = "at least " if peak.n_lower_bounds else ""
+        lines[0] += f", {experiment.options.latency} latency {bound}{peak.latency_ms:.1f} ms"
+        lines[0] += f" ({peak.n_latency} of {peak.n_runs} runs)" if peak.n_latency < peak.n_runs else ""
     if end is not End.UNLIMITED and peak.bottleneck:
         lines.append(f"  bottleneck: {peak.bottleneck}")
     return "\n".join(lines + ([f"  {peak.problem}"] if peak.problem else []))
@@ -328,8 +334,11 @@ def describe(peak: Peak, experiment: Experiment, end: End) -> str:
 
 def describe_checks(sweep: Sweep) -> list[str]:
     judged = ", ".join(check.name for check in sweep.checks if check.judged)
-    return [*sweep.manifest.get("notes", []), *([f"checked: {judged}"] if judged else []),
-            *sweep.manifest.get("check_warnings", []),
+    checks = [*([f"checked: {judged}"] if judged else []), *sweep.manifest.get("check_warnings", [])]
+    if isinstance(sweep.manifest.get("remarks"), list):
+        return [*checks, *remarks.lines_of([sweep])]
+    # The simulator of an older project has no list of remarks.
+    return [*sweep.manifest.get("notes", []), *checks,
             *(f"warning: {line}" for line in sweep.manifest.get("warnings", []))]
 
 
@@ -379,7 +388,8 @@ def saturate(experiment: Experiment, folder: pathlib.Path, probes: pathlib.Path)
     spec = folder / "figure.json"
     spec.write_text(json.dumps(experiment.plot_spec(folders), indent=2, ensure_ascii=False) + "\n", encoding="utf-8")
     if any(peak.throughput_per_s > 0 for peak in peaks):
-        plot.main([f"--out={folder}", "--format", ",".join(experiment.options.format), "--", str(spec)])
+        plot.main([f"--out={folder}", "--format", ",".join(experiment.options.format), "--", str(spec)],
+                  repeats_remarks=False)
     return UNDECIDED if any(peak.problem for peak in peaks) else 0
 
 

@@ -7,7 +7,7 @@ from typing import Sequence
 import matplotlib
 
 COLUMN_MM, PAGE_MM = 88, 180
-INK, QUIET = "#222222", "#666666"
+INK, QUIET, ALARM = "#222222", "#666666", "#CC0000"
 COLOURS = ("#0072B2", "#D55E00", "#009E73", "#CC79A7", "#E69F00", "#56B4E9", "#000000", "#F0E442")
 # Lines differ in print without colour as well.
 DASHES = ("-", (0, (5, 1.5)), (0, (1.5, 1.2)), (0, (6, 1.5, 1.5, 1.5)))

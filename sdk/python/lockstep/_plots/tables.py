@@ -16,6 +16,7 @@ from .spec import meant
 SWEEP = "sweep"  # the column that tells of which result a row is
 RUN_INDEX = " run"  # of samples: tells the runs of all results apart
 ORIGIN = " origin"  # only in a table with both kinds of runs: SIMULATED or MEASURED
+STAND_IN = " stand-in"  # of samples: marks the row of a point whose runs have no sample
 SIMULATED, MEASURED = "simulated", "measured"
 
 
@@ -47,9 +48,13 @@ def read(paths, wanted, as_written=()):
     of_runs = all({"run", "seed", "verdict"} <= set(file.header) for file in files)
     axes = list(dict.fromkeys([SWEEP, *(axis for file in files for axis in file.axes)]))
     columns, frames = [*wanted, *axes, *(("seed", "verdict") if of_runs else ())], []
+    if any(results.LOWER_BOUNDS in file.header for file in files):
+        columns.append(results.LOWER_BOUNDS)
     is_mixed = of_runs and len({bool(file.measured_on) for file in files}) > 1
     for name, file in named:
         frame = file.columns(columns)
+        if "broke" in wanted:
+            frame = frame.assign(**rules.judged_columns(file))
         if is_mixed:
             frame[ORIGIN] = pd.Categorical.from_codes(np.full(len(frame), int(bool(file.measured_on))),
                                                       [SIMULATED, MEASURED])
@@ -140,7 +145,7 @@ def numbers(table, quantity):
     """A column as the numbers that are drawn; NaN where there is none."""
     column = table.frame[quantity.column]
     if quantity.broke is not None:
-        return rules.broken(column, quantity.broke, table.files[0].path)
+        return rules.violations(table.frame, quantity.broke, table.files)
     for file in table.files:
         if cell := file.saved.ambiguous.get(table_layout.find_column(file.header, quantity.column)):
             raise BadSpec(f"{file.path}: line {cell[0]}: {quantity.column}: '{cell[1]}' is ambiguous in a table with "
@@ -182,9 +187,9 @@ def groups(table, series):
     return [(names[i], codes == i) for i in places]
 
 
-def caption(table, drawn):
+def caption(table, drawn, lacking="have no value"):
     """How many runs and which seeds, and what was left out. `drawn`: rows that have the value."""
-    rows = len(table.frame)
+    rows = len(table.frame) - (int(table.frame[STAND_IN].sum()) if STAND_IN in table.frame else 0)
     if not table.of_runs:
         return f"{count(drawn)} rows"
     runs = table.frame.drop_duplicates(RUN_INDEX) if table.is_sampled() else table.frame
@@ -198,7 +203,7 @@ def caption(table, drawn):
         said += f"; {share}measured on {places}"
     if drawn < rows:
         said += f"; {count(rows - drawn)} " + ("more had no successful answer" if table.is_sampled() else
-                                               "runs have no value")
+                                               f"runs {lacking}")
     failed = int((runs["verdict"] != "pass").sum())
     if failed:
         said += f"; {count(failed)} runs did not pass"

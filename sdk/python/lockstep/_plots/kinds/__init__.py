@@ -17,6 +17,7 @@ class Drawn:
     extra: dict = dataclasses.field(default_factory=dict)
     pooled: list[str] = dataclasses.field(default_factory=list)  # axes of the sweep that it does not show
     selection: str = ""  # the end of the caption, which names the filter and the pooled axes
+    warnings: list[str] = dataclasses.field(default_factory=list)  # for the terminal
 
 
 def module(kind):

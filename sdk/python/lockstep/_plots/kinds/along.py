@@ -1,14 +1,15 @@
 """What lines and bands share: the rows of a table as points along x, a set of them for each panel and series."""
 
-from typing import Callable, Sequence
+from typing import Any, Callable, Sequence
 
 import numpy as np
 import pandas as pd
 from matplotlib import ticker
 from matplotlib.axes import Axes
 
-from .. import labels, places, shares, tables
+from .. import labels, marks, places, shares, tables
 from ...errors import BadSpec
+from ..omissions import COUNTS, Omissions
 from ..spec import Spec
 from . import Drawn, common
 
@@ -22,15 +23,20 @@ def points(spec: Spec, table: tables.Table, columns: list[str],
     if spec.kind == "bar" and not x.names:
         raise BadSpec(f"{spec.file}: x: bars stand side by side, for at most {places.MOST_NAMES} values; leave out "
                       "log, subtract, divide and above, or use the kind lines")
-    usable = ~np.isnan(x.at) & ~np.isnan(values)
-    rows, at = [], []
-    for panel, series, own in common.parts(spec, table, usable):
-        for place, here in table.by_run(values)[own].groupby(x.at[own]):
-            rows.append([panel, series, x.names[int(place)] if x.names else place, len(here), *measure(here)])
+    left_out, placed = Omissions(table, spec["value"], values), ~np.isnan(x.at)
+    usable = placed & left_out.has_value
+    rows, at, by_run = [], [], table.by_run(values)
+    for panel, series, own in common.parts(spec, table, usable, placed):
+        for place, inside in pd.Series(np.flatnonzero(own)).groupby(x.at[own]):
+            here = by_run.iloc[inside.to_numpy()].dropna()
+            rows.append([panel, series, x.names[int(place)] if x.names else place, len(here),
+                         *(measure(here) if len(here) else [np.nan] * len(columns)),
+                         *left_out.counts(inside.to_numpy())])
             at.append(place)
     value = labels.complete(table, spec["value"])
-    whole = shares.clipped(pd.DataFrame(rows, columns=["panel", "series", "x", "n", *columns]), value, "low", "high")
-    return common.drawn(spec, table, whole, int(usable.sum()), {"x": x, "at": pd.Series(at), "value": value})
+    whole = pd.DataFrame(rows, columns=["panel", "series", "x", "n", *columns, *COUNTS])
+    return common.drawn(spec, table, common.open_above(shares.clipped(whole, value, "low", "high")), int(usable.sum()),
+                        {"x": x, "at": pd.Series(at), "value": value}, left_out)
 
 
 def aside(drawn: Drawn, series: str) -> float:
@@ -38,6 +44,13 @@ def aside(drawn: Drawn, series: str) -> float:
     names, x = list(dict.fromkeys(drawn.table["series"])), drawn.extra["x"]
     step = min(0.07 if x.ordered else 0.15, 0.6 / len(names)) if x.names else 0
     return step * (names.index(series) - (len(names) - 1) / 2)
+
+
+def mark_points(axes: Axes, spec: Spec, drawn: Drawn, rows: pd.DataFrame, middle: str,
+                looks: dict[str, dict[str, Any]]) -> None:
+    beside = rows["series"].map({name: aside(drawn, name) for name in looks}).where(rows["n"] > 0, 0)
+    marks.at_points(axes, drawn, rows, drawn.extra["at"][rows.index] + beside, rows[middle],
+                    {name: look["color"] for name, look in looks.items()}, spec["by"])
 
 
 def name_axes(axes: Axes, drawn: Drawn) -> None:

@@ -1,6 +1,6 @@
 """The median of a value along x, with bands between its quantiles."""
 
-from .. import statistics
+from .. import marks, statistics
 from . import along, common
 
 
@@ -10,7 +10,7 @@ def data(spec, sources):
     drawn = along.points(spec, table, [*(f"q{q:g}" for q in at), "low", "high"], lambda own: [
         *statistics.quantiles(own, at), *common.interval(table, spec["value"], own, "median")])
     shares = ", ".join(f"{100 * low:g} to {100 * high:g} %" for low, high in spec["bands"])
-    bars = common.said_of_intervals(drawn.table["low"]) if spec["bars"] == "interval" else ""
+    bars = common.said_of_intervals(drawn.table) if spec["bars"] == "interval" else ""
     drawn.caption += f". Points: median{bars}; bands: {shares}"
     return drawn
 
@@ -26,8 +26,9 @@ def draw(figure, spec, drawn):
                 band(at, own[f"q{low:g}"], own[f"q{high:g}"], color=colour, alpha=0.15 + 0.12 * i,
                      linewidth=0 if joined else 8)
             if spec["bars"] == "interval":
-                common.bars(axes, at, own["low"], own["high"], color=colour)
+                common.bars(axes, at, own["low"], marks.upper_ends(own, "q0.5"), color=colour)
             axes.plot(at, own["q0.5"], **looks[name], label=common.legend_name(name, spec["by"]))
+        along.mark_points(axes, spec, drawn, rows, "q0.5", looks)
     for axes in figure.axes:
         along.name_axes(axes, drawn)
     common.legend(figure, spec["by"])

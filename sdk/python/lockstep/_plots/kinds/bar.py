@@ -2,7 +2,7 @@
 
 from matplotlib.figure import Figure
 
-from .. import style
+from .. import marks, style
 from ..spec import Spec
 from . import Drawn, common, lines
 from .along import name_axes
@@ -18,15 +18,17 @@ def draw(figure: Figure, spec: Spec, drawn: Drawn) -> None:
     looks, width = common.looks(names), GROUP_WIDTH / len(names)
     handles = []
     for axes, rows in common.panels(figure, spec, drawn):
+        middles = drawn.extra["at"][rows.index] + width * (rows["series"].map(names.index) - (len(names) - 1) / 2)
         for name, own in rows.groupby("series", sort=False):
-            place = names.index(name)
-            at = drawn.extra["at"][own.index] + width * (place - (len(names) - 1) / 2)
+            place, at = names.index(name), middles[own.index]
             handles.append(axes.bar(at, own["y"], width, color=looks[name][0], hatch=HATCHES[place % len(HATCHES)],
                                     edgecolor="white", linewidth=0.3,
                                     label=common.legend_name(name, spec["by"]) or "_"))
-            common.bars(axes, at, own["low"], own["high"], color=style.INK, markersize=min(4, 100 / len(rows)))
+            common.bars(axes, at, own["low"], marks.upper_ends(own, "y"), color=style.INK,
+                        markersize=min(4, 100 / len(rows)))
             lines.draw_published(axes, spec, own, at)
         lines.draw_curves(axes, drawn, rows, {name: look[0] for name, look in looks.items()})
+        marks.at_points(axes, drawn, rows, middles, rows["y"], by=spec["by"])
     for axes in figure.axes:
         name_axes(axes, drawn)
         handles += axes.lines

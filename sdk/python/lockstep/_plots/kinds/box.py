@@ -4,8 +4,9 @@ import numpy as np
 import pandas as pd
 from matplotlib.axes import Axes
 
-from .. import labels, shares, statistics, style
+from .. import labels, marks, shares, statistics, style
 from ...errors import BadSpec
+from ..omissions import COUNTS, Omissions
 from ..spec import Spec
 from . import Drawn, common
 
@@ -19,22 +20,29 @@ def data(spec, sources):
     values = common.values_of(spec, table)
     value = labels.complete(table, spec["value"])
     rows, shapes = [], {}
-    for panel, shown, mask in common.parts(spec, table, ~np.isnan(values)):
+    left_out = Omissions(table, spec["value"], values)
+    for panel, shown, inside in common.parts(spec, table, left_out.has_value):
+        mask = inside & left_out.has_value
         own = values[mask]
+        if not len(own):
+            rows.append([panel, shown, 0, *[np.nan] * (len(AT) + 3), *left_out.counts(inside)])
+            continue
         if spec["style"] == "violin":
             at, wide = shape(own)
             shapes[len(rows)] = at.clip(*value.bounds) if value.bounds else at, wide
         rows.append([panel, shown, len(own), own.mean(), *statistics.quantiles(own, AT),
-                     *common.interval(table, spec["value"], table.by_run(values)[mask], "mean")])
-    whole = pd.DataFrame(rows, columns=["panel", "box", "n", "mean", *QUANTILES, "low", "high"])
+                     *common.interval(table, spec["value"], table.by_run(values)[mask], "mean"),
+                     *left_out.counts(inside)])
+    whole = common.open_above(pd.DataFrame(rows, columns=["panel", "box", "n", "mean", *QUANTILES, "low", "high",
+                                                          *COUNTS]))
     for name in spec["published"]:
         if name not in set(whole["box"]):
             raise BadSpec(f"{spec.file}: published.{name}: no box has this name; "
                           f"there are {', '.join(whole['box'])}")
     whiskers = "Violin: 1 to 99 %; box: quartiles" if shapes else "Box: quartiles; whiskers: 5 to 95 %"
     drawn = common.drawn(spec, table, shares.clipped(whole, value, "low", "high"), whole["n"].sum(),
-                         {"shapes": shapes, "value": value})
-    bars = common.said_of_intervals(whole["low"]) if spec["bars"] == "interval" else ""
+                         {"shapes": shapes, "value": value}, left_out)
+    bars = common.said_of_intervals(whole) if spec["bars"] == "interval" else ""
     drawn.caption += f". {whiskers}; dot: mean{bars}"
     return drawn
 
@@ -53,6 +61,7 @@ def draw(figure, spec, drawn):
     names = list(dict.fromkeys(drawn.table["box"]))
     for axes, boxes in common.panels(figure, spec, drawn):
         draw_boxes(axes, spec, drawn, boxes, names)
+        marks.at_points(axes, drawn, boxes, boxes["box"].map(names.index), boxes["mean"])
     for axes in figure.axes:
         common.name_places(axes, [labels.in_series(name, spec["by"]) for name in names])
         axes.set_xlabel(spec["by"].label or labels.of_series(spec["by"]))
@@ -61,7 +70,8 @@ def draw(figure, spec, drawn):
 
 
 def draw_boxes(axes: Axes, spec: Spec, drawn: Drawn, boxes: pd.DataFrame, names: list[str]) -> None:
-    for number, row in boxes.iterrows():
+    upper_ends = marks.upper_ends(boxes, "mean")
+    for number, row in boxes[boxes["n"] > 0].iterrows():
         place = names.index(row.box)
         low, first, median, third, high = row[QUANTILES]
         colour = style.COLOURS[0]
@@ -80,7 +90,7 @@ def draw_boxes(axes: Axes, spec: Spec, drawn: Drawn, boxes: pd.DataFrame, names:
                   solid_capstyle="butt")
         axes.plot(place, row["mean"], "o", color=style.INK, markersize=2.5, zorder=5)
         if spec["bars"] == "interval":
-            common.bars(axes, [place], [row.low], [row.high], color=style.INK, zorder=5)
+            common.bars(axes, [place], [row.low], [upper_ends[number]], color=style.INK, zorder=5)
         for published in spec["published"].get(row.box, []):
             axes.plot(place, published, "D", color=style.COLOURS[1], markersize=4,
                       markerfacecolor="white", zorder=6)

@@ -10,9 +10,11 @@ from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
 from matplotlib.font_manager import FontProperties
 
-from .. import captions, fitting, intervals, labels, results, samples, shares, statistics, style, tables, ticks
+from .. import (captions, fitting, intervals, labels, omissions, results, rules, samples, shares, statistics, style,
+                tables, ticks)
 from ...errors import BadSpec, NoInput
 from ..intervals import Numbers
+from ..omissions import COUNTS, Omissions
 from ..spec import Quantity, Series, Spec
 from . import Drawn
 
@@ -38,8 +40,8 @@ def load(spec, sources):
         table = tables.read(sources, wanted, [own.column for own in series
                                               if not own.names and wanted.count(own.column) == 1])
     table = tables.where(table, spec["where"], spec.file) if spec["where"] else table
-    made = {own.column: own.formula({name: tables.numbers(table, Quantity(name)) for name in own.inputs()},
-                                    len(table.frame)) for own in quantities if own.formula}
+    made = {name: column for own in quantities if own.formula
+            for name, column in omissions.of_formula(table, own).items()}
     for own in series:
         if own.column == "point" and files[0].axes and not own.names:
             made["point"] = combined(table, table.axes[1:])
@@ -78,15 +80,18 @@ def curve_looks(drawn: Drawn, joined: bool = True) -> dict[str, dict[str, Any]]:
 
 
 def values_of(spec: Spec, table: tables.Table) -> Numbers:
-    values = tables.numbers(table, spec["value"])
+    values, wanted = omissions.values_of(table, spec["value"]), spec["value"].broke
+    if np.isnan(values).all() and wanted is not None:
+        raise NoInput(f"{table.files[0].path}: no run checked {rules.in_words(wanted)}, so there is no share to draw: "
+                      f"{rules.why_unchecked(wanted, table.files)}")
     if np.isnan(values).all():
         raise NoInput(f"{table.files[0].path}: {spec['value'].column}: no row has a value; draw another column")
     return values
 
 
-def parts(spec: Spec, table: tables.Table, usable: Any) -> Iterator[tuple[str, str, Any]]:
-    """(panel, series, mask of its rows among `usable`), of those that have any. No series has both simulated and
-    measured runs."""
+def parts(spec: Spec, table: tables.Table, usable: Any, placed: Any = True) -> Iterator[tuple[str, str, Any]]:
+    """(panel, series, mask of its rows among `placed`). `usable` are the rows that can be drawn. A series of runs is
+    there even without such rows. No series has both simulated and measured runs."""
     all_panels, all_series = ([(spec[key].name(value) if spec[key] else "", rows)
                                for value, rows in tables.groups(table, spec[key])] for key in ("panels", "by"))
     if len(all_panels) > MOST_PANELS:
@@ -100,13 +105,30 @@ def parts(spec: Spec, table: tables.Table, usable: Any) -> Iterator[tuple[str, s
                       for name, rows in all_series for origin in (tables.SIMULATED, tables.MEASURED)]
     for panel, inside in all_panels:
         for series, rows in all_series:
-            if (own := inside & rows & usable).any():
+            if (own := inside & rows & placed).any() and (table.of_runs or (own & usable).any()):
                 yield panel, series, own
 
 
-def drawn(spec: Spec, table: tables.Table, rows: pd.DataFrame, count: int, extra: dict[str, Any]) -> Drawn:
+def described(table: tables.Table, rows: pd.DataFrame, count: int, left_out: Omissions, key: str = "") -> Drawn:
+    """The rows, without COUNTS if every point is complete, and the start of the caption. `key` explains the notes of
+    the points that cover only some rows."""
+    said = [tables.caption(table, count, left_out.lacking()), *left_out.notes()]
+    if key and left_out.is_partial(rows).any():
+        said.append(key)
+    return Drawn(rows.drop(columns=COUNTS) if left_out.is_complete(rows) else rows, "; ".join(said),
+                 {"omissions": left_out}, warnings=left_out.warnings())
+
+
+def key_of_notes(table: tables.Table) -> str:
+    return f"a percentage: the {table.rows_are} that a point covers" if table.is_sampled() else \
+        "k/n: a point covers k of its n runs"
+
+
+def drawn(spec: Spec, table: tables.Table, rows: pd.DataFrame, count: int, extra: dict[str, Any],
+          left_out: Omissions) -> Drawn:
     """`rows`, whose first columns are the panel and the series, are what is drawn of `count` rows of the table."""
-    caption = tables.caption(table, count)
+    made = described(table, rows, count, left_out, "" if spec.kind in ("ecdf", "histogram") else key_of_notes(table))
+    rows, caption = made.table, made.caption
     values_of_by = rows.iloc[:, 1]
     if tables.ORIGIN in table.frame:
         split = values_of_by.str.rpartition(", ")
@@ -115,11 +137,11 @@ def drawn(spec: Spec, table: tables.Table, rows: pd.DataFrame, count: int, extra
     for series, shown in ((spec["panels"], rows["panel"]), (spec["by"], values_of_by)):
         if series and count < len(table.frame):
             names = map(series.name, tables.texts(table.frame[series.column]).unique())
-            if absent := sorted(set(names) - set(shown)):
+            if absent := sorted(set(names) - set(shown[rows["n"] > 0])):
                 words = ", ".join(labels.in_series(name, series) for name in absent)
                 caption += labels.unescaped(f"; nothing to draw of {labels.of_series(series)} {words}")
-    return Drawn(rows if spec["panels"] else rows.drop(columns="panel"), caption, extra,
-                 tables.pooled(table, spec.axes()), captions.of_selection(spec, table))
+    return Drawn(rows if spec["panels"] else rows.drop(columns="panel"), caption, extra | made.extra,
+                 tables.pooled(table, spec.axes()), captions.of_selection(spec, table), made.warnings)
 
 
 def mean_interval(table: tables.Table, value: Quantity, values: Numbers) -> tuple[float, float]:
@@ -145,7 +167,13 @@ def interval(table: tables.Table, value: Quantity, own: "pd.Series[float]", stat
     return intervals.UNKNOWN if q is None else intervals.of_quantile(own.to_numpy(), q)
 
 
-def said_of_intervals(low: pd.Series) -> str:
+def open_above(rows: pd.DataFrame) -> pd.DataFrame:
+    """The interval of a statistic of lower bounds has no upper end."""
+    return rows.assign(high=rows["high"].where(rows[omissions.LOWER_BOUNDS] == 0))
+
+
+def said_of_intervals(rows: pd.DataFrame) -> str:
+    low = rows["low"][rows["n"] > 0]
     if low.isna().all():
         return "; too few runs for intervals"
     return "; bars: its 95 % interval" + (", where runs are enough" if low.isna().any() else "")

@@ -1,10 +1,14 @@
 """A heat map: of what is rows by columns by itself (matrices.py), or of two columns of a table."""
 
+import itertools
+
 import numpy as np
 import pandas as pd
 
-from .. import captions, labels, matrices, statistics, style, tables, ticks
+from .. import captions, labels, marks, matrices, statistics, style, tables, ticks
 from ...errors import BadSpec
+from ..omissions import COUNTS, LOWER_BOUNDS, NOT_PASSED, TOTAL, Omissions
+from ..spec import Spec
 from . import Drawn, common
 
 MOST_NUMBERS = 40  # rows; a cell of a column more than 14 is too narrow
@@ -30,28 +34,49 @@ def data(spec, sources):
     values = common.values_of(spec, table) if spec["value"] else np.ones(len(table.frame))
     rows = tables.texts(table.frame[spec["rows"].column]).map(spec["rows"].name)
     columns = tables.texts(table.frame[spec["columns"].column]).map(spec["columns"].name)
-    usable = ~np.isnan(values)
-    found = {}
-    frame = pd.DataFrame({"row": rows, "column": columns, "value": values})[usable]
-    for key, own in frame.groupby(["row", "column"], sort=False):
-        found[key] = float(statistics.named(spec["statistic"])(own["value"].to_numpy()))
+    left_out = Omissions(table, spec["value"], values)
+    places = pd.DataFrame({"row": rows, "column": columns}).groupby(["row", "column"]).indices
+    cells = []
+    for key in itertools.product(dict.fromkeys(rows), dict.fromkeys(columns)):
+        inside = places.get(key, np.array([], dtype=int))
+        own = values[inside][left_out.has_value[inside]]
+        cells.append([*key, float(statistics.named(spec["statistic"])(own)) if len(own) else np.nan, len(own),
+                      *left_out.counts(inside)])
+    whole = pd.DataFrame(cells, columns=["row", "column", "value", "n", *COUNTS])
+    # A cell without rows is no point of the sweep, and stays blank.
+    made = common.described(table, whole[whole[TOTAL] > 0], int(left_out.has_value.sum()), left_out)
+    made.table = whole if TOTAL in made.table else whole[["row", "column", "value"]]
+    made.caption += f". Cells: {spec['statistic']}; blank: none{key_of_marks(spec, whole, left_out)}"
     value = labels.complete(table, spec["value"]) if spec["value"] else None
-    made = drawn(list(dict.fromkeys(rows)), list(dict.fromkeys(columns)), found,
-                 f"{tables.caption(table, int(usable.sum()))}. Cells: {spec['statistic']}; blank: none",
-                 value.axis_label() if value else "rows", tables.pooled(table, spec.axes()))
+    made.extra["label"], made.pooled = value.axis_label() if value else "rows", tables.pooled(table, spec.axes())
     made.selection = captions.of_selection(spec, table)
     if value and spec["statistic"] not in ("sum", "count"):
         made.extra["bounds"] = value.bounds
     return made
 
 
-def drawn(rows, columns, found, caption, label, pooled=()):
+def has_numbers(spec: Spec, cells: pd.DataFrame) -> bool:
+    return bool(spec["numbers"] and cells["row"].nunique() <= MOST_NUMBERS and
+                cells["column"].nunique() <= MOST_NUMBERS_ACROSS)
+
+
+def key_of_marks(spec: Spec, cells: pd.DataFrame, left_out: Omissions) -> str:
+    partial = f"second line: the {left_out.rows_are} that a cell covers" if has_numbers(spec, cells) else \
+        f"*: some {left_out.rows_are} are left out"
+    return "".join(f"; {text}" for text, applies in (
+        (f"×: {left_out.absent}", (cells["n"] == 0) & (cells[TOTAL] > 0)), ("≥: at least", cells[LOWER_BOUNDS]),
+        ("!: runs did not pass", cells[NOT_PASSED]), (partial, left_out.is_partial(cells))) if applies.any())
+
+
+def drawn(rows, columns, found, caption, label):
     table = [[r, c, found.get((r, c), np.nan)] for r in rows for c in columns]
-    return Drawn(pd.DataFrame(table, columns=["row", "column", "value"]), caption, {"label": label}, list(pooled))
+    return Drawn(pd.DataFrame(table, columns=["row", "column", "value"]), caption, {"label": label})
 
 
 def height(spec, drawn, width):
     rows = drawn.table["row"].nunique()
+    if TOTAL in drawn.table:  # a cell may have two lines
+        return max(0.62 * width, 0.8 + (0.23 if has_numbers(spec, drawn.table) else 0.17) * rows)
     return max(0.62 * width, 0.8 + 0.17 * rows) if rows > 9 else 0.62 * width
 
 
@@ -78,11 +103,12 @@ def draw(figure, spec, drawn):
     axes.tick_params(length=0)
     for side in axes.spines.values():
         side.set_visible(False)
-    if spec["numbers"] and len(rows) <= MOST_NUMBERS and len(columns) <= MOST_NUMBERS_ACROSS:
-        for r, c in np.argwhere(~np.isnan(cells)):
-            dark = image.norm(cells[r, c]) < 0.6
-            axes.text(c, r, short(cells[r, c]), ha="center", va="center", fontsize=6,
-                      color="white" if dark else "black")
+    with_numbers = has_numbers(spec, drawn.table)
+    numbers = [short(value) if with_numbers and not np.isnan(value) else "" for value in cells.flat]
+    for (r, c), text in zip(np.ndindex(cells.shape), marks.of_cells(drawn, numbers)):
+        if text:
+            dark = not np.isnan(cells[r, c]) and image.norm(cells[r, c]) < 0.6
+            axes.text(c, r, text, ha="center", va="center", fontsize=6, color="white" if dark else "black")
     bar = figure.colorbar(image, ax=axes, pad=0.02, aspect=40 if len(rows) > 14 else 20)
     if positive:
         bar.set_ticks([at for at in ticks.logarithmic(*image.get_clim()) if image.norm.vmin <= at <= image.norm.vmax])

@@ -7,12 +7,12 @@ import numpy as np
 import pandas as pd
 from matplotlib.axes import Axes
 
-from .. import statistics, style, tables, units
+from .. import marks, statistics, style, tables, units
 from ...errors import BadSpec
 from ..formula import Formula
 from ..spec import Spec, meant
 from . import Drawn, common
-from .along import aside, name_axes, points
+from .along import aside, mark_points, name_axes, points
 
 CURVE_POINTS, MOST_MARKERS = 200, 25
 
@@ -34,7 +34,7 @@ def data(spec, sources):
     bars = spec["bars"]
     said = f"; bars: {100 * bars[0]:g} to {100 * bars[1]:g} %" if isinstance(bars, tuple) else \
         {"none": "", "standard_error": "; bars: one standard error", "quartiles": "; bars: quartiles",
-         "interval": common.said_of_intervals(drawn.table["low"])}[bars]
+         "interval": common.said_of_intervals(drawn.table)}[bars]
     what = "share" if spec["value"].is_yes_or_no() and words == ["mean"] else ", ".join(words)
     drawn.caption += f". Bars: {what}{said.replace('bars', 'whiskers')}" if spec.kind == "bar" else \
         f". Points: {what}{said}"
@@ -160,13 +160,17 @@ def draw(figure, spec, drawn):
         for name, own in rows.groupby("series", sort=False):
             look, at = looks[name], drawn.extra["at"][own.index] + aside(drawn, name)
             if dense and look["linestyle"] != "none":
-                look = look | {"marker": ""}
-                axes.fill_between(at, own["low"], own["high"], color=look["color"], alpha=0.18, linewidth=0)
+                # A point between two gaps has no line.
+                alone = own["y"].notna() & own["y"].shift(1).isna() & own["y"].shift(-1).isna()
+                look = look | ({"markevery": list(alone)} if alone.any() else {"marker": ""})
+                axes.fill_between(at, own["low"], marks.upper_ends(own, "y"), color=look["color"], alpha=0.18,
+                                  linewidth=0)
             else:
-                common.bars(axes, at, own["low"], own["high"], color=look["color"])
+                common.bars(axes, at, own["low"], marks.upper_ends(own, "y"), color=look["color"])
             axes.plot(at, own["y"], **look,
                       label=common.legend_name(name, spec["by"]) or (drawn.extra["value"].label if curves else ""))
             draw_published(axes, spec, own, at)
+        mark_points(axes, spec, drawn, rows, "y", looks)
     for axes in figure.axes:
         name_axes(axes, drawn)
     common.legend(figure, spec["by"])

@@ -8,9 +8,10 @@ import pandas as pd
 from matplotlib import ticker
 from matplotlib.figure import Figure
 
-from .. import intervals, labels, results, rules, shares, tables
+from .. import intervals, labels, marks, results, rules, shares, tables
 from ...errors import BadSpec
 from ..._internal.installation import COMMAND
+from ..omissions import COUNTS, TOTAL, Omissions
 from ..spec import Quantity, Spec
 from . import Drawn, common
 
@@ -45,22 +46,32 @@ def data(spec: Spec, sources: Sequence[results.Place]) -> Drawn:
     latency = common.values_of(spec, table)
     # A run in which nothing succeeded has no latency, but its throughput of 0 belongs in the mean.
     usable = ~np.isnan(load) & ~np.isnan(throughput)
-    rows = []
-    for panel, series, own in common.parts(spec, table, usable):
+    left_out = Omissions(table, spec["value"], np.where(usable, latency, np.nan))
+    rows, with_throughput = [], []
+    for panel, series, own in common.parts(spec, table, usable, ~np.isnan(load)):
         for level in np.unique(load[own]):
             here = own & (load == level)
-            speeds, waits = throughput[here], latency[here & ~np.isnan(latency)]
-            rows.append([panel, series, level, len(speeds), speeds.mean(), *np.maximum(intervals.of_mean(speeds), 0),
-                         waits.mean() if len(waits) else math.nan,
-                         *common.mean_interval(table, spec["value"], waits)])
+            speeds, waits = throughput[here & usable], latency[here & left_out.has_value]
+            rows.append([panel, series, level, len(waits), speeds.mean() if len(speeds) else math.nan,
+                         *np.maximum(intervals.of_mean(speeds), 0), waits.mean() if len(waits) else math.nan,
+                         *(common.mean_interval(table, spec["value"], waits) if len(waits) else intervals.UNKNOWN),
+                         *left_out.counts(here)])
+            with_throughput.append(len(speeds))
     shown = {key: labels.complete(table, spec[key]) for key in ("throughput", "value")}
-    whole = shares.clipped(pd.DataFrame(rows, columns=COLUMNS), shown["value"], "low", "high")
+    whole = shares.clipped(common.open_above(pd.DataFrame(rows, columns=COLUMNS + COUNTS)),
+                           shown["value"], "low", "high")
     whole = shares.clipped(whole, shown["throughput"], "throughput_low", "throughput_high")
-    drawn = common.drawn(spec, table, whole, int((usable & ~np.isnan(latency)).sum()), shown)
+    drawn = common.drawn(spec, table, whole, int(left_out.has_value.sum()), shown, left_out)
+    # The column n counts the runs with a throughput, and the marks count those that also have a latency.
+    drawn.table["n"] = with_throughput
+    if TOTAL in drawn.table:
+        drawn.table["n_latency"] = whole["n"]
+    if lost := [f"{level:g}" for level in whole["load"][whole["throughput"].isna()].unique()]:
+        drawn.caption += f"; no throughput at the load {', '.join(lost)}"
     if broke and (expected := int(rules.broken(table.frame["broke"], (), files[0].path).sum())):
         drawn.caption += f"; {expected} runs violated an invariant, which their scenario allows"
     drawn.caption += (f". Points: mean for each value of {labels.unescaped(labels.with_unit(spec['load'].column))}"
-                      f"{common.said_of_intervals(drawn.table['low'])}")
+                      f"{common.said_of_intervals(whole)}")
     return drawn
 
 
@@ -69,10 +80,12 @@ def draw(figure: Figure, spec: Spec, drawn: Drawn) -> None:
     for axes, rows in common.panels(figure, spec, drawn):
         for name, own in rows.groupby("series", sort=False):
             colour = looks[name]["color"]
-            common.bars(axes, own["throughput"], own["low"], own["high"], color=colour)
+            common.bars(axes, own["throughput"], own["low"], marks.upper_ends(own, "latency"), color=colour)
             common.bars(axes, own["latency"], own["throughput_low"], own["throughput_high"], across=True, color=colour)
             axes.plot(own["throughput"], own["latency"], **({"markersize": 3} | looks[name]),
                       label=common.legend_name(name, spec["by"]))
+        marks.at_points(axes, drawn, rows.assign(n=rows.get("n_latency")), rows["throughput"], rows["latency"],
+                        {name: look["color"] for name, look in looks.items()}, spec["by"])
     for axes in figure.axes:
         axes.xaxis.set_major_locator(ticker.MaxNLocator(4, steps=[1, 2, 2.5, 5, 10]))
         common.axis(axes, "x", drawn.extra["throughput"])
