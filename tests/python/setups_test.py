@@ -38,7 +38,7 @@ COLUMNS = {
     "Uwagi,Czas,Od,Do\nnoc,80,A,B\nrano,120,A,C\nnoc,60,B,C": "'Czas'",
     "Od,Proby,Czas,Do\nA,3,80 ms,B\nA,5,120 ms,C\nB,3,60 ms,C": "'Czas'",
     "Czas,Od,Do\n80,A,B": "",
-    "80 ms,A,B\n120 ms,A,C\n60 ms,B,C": "",
+    "80 ms,A,B\n120 ms,A,C\n60 ms,B,C\n10 ms,A,D\n20 ms,B,D\n30 ms,C,D": "",
     "RTT (MS),a,b,CE\nA,0,80,120\nB,80,0,60\nCe,120,60,0": "",
 }
 MISTAKES = {
