@@ -18,6 +18,8 @@
 namespace lockstep::real {
 namespace {
 
+constexpr sim::RemarkKind distant_clients{"distant_clients"};
+
 // Clients in this process reach the nodes through ssh, and wait for the checks.
 void warn_of_distant_clients(const NodeProcesses& processes, const Runner& runner,
                              sim::Outcome& outcome) {
@@ -27,11 +29,13 @@ void warn_of_distant_clients(const NodeProcesses& processes, const Runner& runne
   const double added_ms = std::max(round_trip, runner.request_delay()).milliseconds();
   const double median_ms = outcome.find_figure("latency_p50_ms").value_or(std::nan(""));
   if (std::isnan(median_ms) || added_ms < std::max(0.1, median_ms / 10)) return;
-  outcome.reasons.push_back(fmt::format(
-      "warning: the clients ran in this program, and {} adds {} {:.1f} ms to their latencies; use "
-      "--clients hosts to measure without it",
-      round_trip > runner.request_delay() ? "the way to the hosts" : "the wait for the checks",
-      round_trip > runner.request_delay() ? "up to" : "about", added_ms));
+  outcome.remarks.add(
+      distant_clients,
+      fmt::format(
+          "the clients ran in this program, and {} adds {} {:.1f} ms to their latencies; use "
+          "--clients hosts to measure without it",
+          round_trip > runner.request_delay() ? "the way to the hosts" : "the wait for the checks",
+          round_trip > runner.request_delay() ? "up to" : "about", added_ms));
 }
 
 void note_clock_errors(const sim::Scenario& scenario, const NodeProcesses& processes,

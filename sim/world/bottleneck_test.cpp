@@ -94,7 +94,7 @@ TEST_CASE("a doubled resource must exist and have a limit") {
   CHECK(says(flaw_of_story(R"("doubled": ["n1"])"), "is no resource"));
   CHECK(says(flaw_of_story(R"("doubled": ["disk n1"])"), "set disk.bandwidth"));
   const Outcome outcome = outcome_of_story(with_slow_follower, {{"doubled", R"(["link n1 ot"])"}});
-  CHECK(says(outcome.reasons.back(), "the run used no resource 'link n1 ot'"));
+  CHECK(says(outcome.remarks.lines().at(0), "the run used no resource 'link n1 ot'"));
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include "sim/scenario/rounds.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/evidence.hpp"
+#include "sim/world/run_remarks.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -143,7 +144,7 @@ void conclude_checks(const Scenario& scenario, Outcome& outcome) {
     if (outcome.checks.entries().contains(violation.rule)) outcome.checks.judged(violation.rule);
   }
   waive_checks(scenario, outcome.checks);
-  for (std::string& line : outcome.remarks.lines()) outcome.reasons.push_back(std::move(line));
+  conclude_remarks(outcome);
   for (std::string& line : outcome.checks.warnings()) {
     // A gap that has made the run undecided is among the reasons already.
     const auto is_same = [&](const std::string& reason) {

@@ -7,6 +7,7 @@
 #include "sim/check/judging/evidence.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/world/fabric/fabric.hpp"
+#include "sim/world/idle_remarks.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -64,14 +65,17 @@ void warn_about_window(Outcome& outcome) {
   if (!ok || outcome.verdict != RunVerdict::pass) return;
   const double not_ok = outcome.figure("window_operations_not_ok");
   if (*ok == 0) {
-    outcome.reasons.emplace_back(
-        "warning: no operation succeeded in the measured window; lower the load, or raise "
-        "workload.timeout, workload.warm_up or the duration");
+    outcome.remarks.add(incomplete_window,
+                        "no operation succeeded in the measured window; lower the load, or raise "
+                        "workload.timeout, workload.warm_up or the duration",
+                        "all operations");
   } else if (is_incomplete_window(*ok, not_ok)) {
-    outcome.reasons.push_back(fmt::format(
-        "warning: {:.0f} of {:.0f} operations in the measured window did not succeed, and the "
-        "latencies leave them out; lower the load or raise workload.timeout",
-        not_ok, *ok + not_ok));
+    outcome.remarks.add(
+        incomplete_window,
+        fmt::format("{:.0f} of {:.0f} operations in the measured window did not succeed, and the "
+                    "latencies leave them out; lower the load or raise workload.timeout",
+                    not_ok, *ok + not_ok),
+        "some operations");
   }
 }
 

@@ -3,9 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <nlohmann/json.hpp>
 
 namespace lockstep::sim {
+
+// Keeps the memory of a campaign from growing with its runs.
+constexpr std::size_t most_subjects_of_kind = 100;
 
 static const char* severity_name(Severity severity) {
   return severity == Severity::note ? "note" : "warning";
@@ -17,12 +21,21 @@ void Remarks::add(const RemarkKind& kind, std::string text, std::string subject)
 }
 
 Remarks& Remarks::operator+=(const Remarks& more) {
+  if (more.empty()) return *this;
   for (const auto& [key, added] : more.entries_) {
     const auto [place, is_new] = entries_.try_emplace(key, added);
     if (is_new) continue;
     Entry& entry = place->second;
     entry.runs += added.runs;
     entry.text = std::min(entry.text, added.text);
+  }
+  // The subjects that remain, and their counts, do not depend on the order either.
+  std::string kind;
+  std::size_t subjects = 0;
+  for (auto entry = entries_.begin(); entry != entries_.end();) {
+    if (entry->first.first != kind) subjects = 0;
+    kind = entry->first.first;
+    entry = ++subjects > most_subjects_of_kind ? entries_.erase(entry) : std::next(entry);
   }
   return *this;
 }
@@ -37,7 +50,9 @@ std::vector<std::string> Remarks::lines(std::uint64_t runs) const {
   for (const Severity severity : {Severity::warning, Severity::note}) {
     for (const auto& [key, entry] : entries_) {
       if (entry.severity != severity) continue;
-      const std::string share = runs > 1 ? fmt::format("in {} of {} runs, ", entry.runs, runs) : "";
+      // The results of earlier releases have no counts.
+      const std::string share =
+          runs > 1 && entry.runs > 0 ? fmt::format("in {} of {} runs, ", entry.runs, runs) : "";
       lines.push_back(fmt::format("{}: {}{}", severity_name(severity), share, entry.text));
     }
   }

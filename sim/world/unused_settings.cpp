@@ -12,12 +12,20 @@
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/suggest.hpp"
 #include "sim/world/fabric/platform_config.hpp"
+#include "sim/world/idle_remarks.hpp"
 #include "sim/world/outcome.hpp"
 #include "sim/world/registry.hpp"
+#include "sim/world/run_remarks.hpp"
+#include "sim/world/unused_keys.hpp"
 #include "sim/world/utilisation.hpp"
 
 namespace lockstep::sim {
 namespace {
+
+constexpr RemarkKind assumed_regions{"assumed_regions", Severity::note};
+constexpr RemarkKind distant_connections{"distant_connections", Severity::note};
+constexpr RemarkKind unused_platform_setting{"unused_platform_setting"};
+constexpr RemarkKind unused_resource{"unused_resource"};
 
 // The built-in protocols do not all have a Byzantine declaration, but their attacks say this too.
 bool tolerates_lies(const ProtocolFormat& format) {
@@ -36,46 +44,55 @@ bool clients_choose_their_nodes(const ProtocolFormat& format) {
   return tolerates_lies(format) || (service != nullptr && service->open_clients);
 }
 
-}  // namespace
-
-std::vector<std::string> scenario_notes(const Scenario& scenario) {
-  std::vector<std::string> notes;
+void note_regions(const Scenario& scenario, Remarks& remarks) {
   const auto& regions = scenario.network.regions;
-  if (!regions || scenario.format == nullptr) return notes;
-  if (!regions->note.empty()) notes.push_back("note: " + regions->note);
+  if (!regions || scenario.format == nullptr) return;
+  if (!regions->note.empty()) remarks.add(assumed_regions, regions->note);
   const Workload& load = scenario.workload;
   if (clients_choose_their_nodes(*scenario.format)) {
     if (load.connect == Connect::nearest) {
-      notes.emplace_back(
-          "warning: workload.connect has no effect, because the clients of this protocol choose "
-          "their nodes themselves");
+      remarks.add(unused_key,
+                  "workload.connect has no effect, because the clients of this protocol choose "
+                  "their nodes themselves",
+                  "workload.connect");
     }
   } else if (!load.connect && load.clients > 0 && scenario.nodes > 1) {
-    notes.push_back(std::string("note: each client connects to ") +
+    remarks.add(distant_connections,
+                std::string("each client connects to ") +
                     (runs_programs(*scenario.format) ? "a node" : "a random node") +
                     ", whatever its region; set workload.connect to \"nearest\", or to \"random\" "
                     "if you mean that");
   }
-  return notes;
+}
+
+}  // namespace
+
+std::vector<std::string> scenario_notes(const Scenario& scenario) {
+  Remarks remarks;
+  note_regions(scenario, remarks);
+  return remarks.lines();
 }
 
 void add_scenario_notes(const Scenario& scenario, Outcome& outcome) {
-  for (const std::string& note : scenario_notes(scenario)) outcome.reasons.push_back(note);
+  note_regions(scenario, outcome.remarks);
+  warn_of_unused_keys(scenario, outcome.remarks);
 }
 
 void warn_of_unused_settings(const Scenario& scenario, Outcome& outcome) {
   add_scenario_notes(scenario, outcome);
   if (const std::string& platform = scenario.network.platform; !platform.empty()) {
     for (const std::string& warning : read_platform_config(platform).warnings)
-      outcome.reasons.push_back("warning: " + warning);
+      add_by_text(unused_platform_setting, warning, outcome.remarks);
   }
   if (scenario.doubled.empty() || !outcome.utilisation) return;
   std::vector<std::string> titles;
   for (const ResourceUse& use : outcome.utilisation->resources) titles.push_back(title_of(use));
   for (const std::string& name : scenario.doubled) {
     if (std::ranges::count(titles, name) > 0) continue;
-    outcome.reasons.push_back("warning: doubled: the run used no resource " + in_quotes(name) +
-                              "; " + suggestion(name, titles));
+    outcome.remarks.add(
+        unused_resource,
+        "doubled: the run used no resource " + in_quotes(name) + "; " + suggestion(name, titles),
+        name);
   }
 }
 

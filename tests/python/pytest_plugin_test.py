@@ -9,6 +9,7 @@ import unittest
 
 from campaigns_test import PROTOCOL, QUICK
 from project import PROGRAM, ROOT, Project
+from remarks_test import LATE_CRASH, SILENT
 from workflow_steps import commands_of
 
 FIXTURES = """
@@ -115,6 +116,17 @@ class Plugin(Project):
         output = self.pytest("-o", "lockstep_scenarios=s.json", "-o", "lockstep_searches=s.json", code=1)
         self.assertRegex(output, r"(?s)few peers.*schedule: .*FAILED s.json::search.*1 failed, 1 passed")
         self.assertNotIn("was not made", output)
+
+    def test_every_warning_of_a_campaign_or_run_is_shown(self):
+        self.protocol(SILENT)
+        printed = self.lockstep("fuzz", "p.py", "--seeds", "1..10", "--no-write")
+        warnings = re.findall(r"(?m)^(?:warning:|note:|.* never \w+:|faults without effect:) .*", printed)
+        self.assertGreaterEqual(len(warnings), 5, printed)
+        for flags, code in (((), 0), (("--lockstep-strict",), 1)):
+            output = self.pytest("-o", "lockstep_protocols=p.py", "--lockstep-seeds", "1..10", *flags, code=code)
+            self.assertEqual([line for line in warnings if line not in output], [])
+        self.scenario(protocol="raft", faults=LATE_CRASH)
+        self.assertIn("note: faults[0] (crash) had no effect", self.pytest("s.json"))
 
     def run_workflow(self, code=0):
         return self.command(ROOT / "tests/python/workflow_steps.py", "ring", "--minutes", "10", code=code,

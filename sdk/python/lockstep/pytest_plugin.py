@@ -18,7 +18,7 @@ from typing import Any, Callable, Iterator, Mapping, NoReturn
 import pytest  # type: ignore[import]
 
 from ._internal.folders import Place
-from ._internal.simulator import call
+from ._internal.simulator import call, remark_lines
 from .errors import UserError
 from .results import Run
 from .searches import Campaign, explore, fuzz, shrink
@@ -85,7 +85,7 @@ class _Simulator:
 
     def run(self, scenario: Place, /, *, fabric: str | None = None, strict: bool = False, **changes: Any) -> Run:
         summary = self._simulate(scenario, changes, fabric=fabric, strict=strict or self.strict)
-        self._warn(summary["check_warnings"])
+        self._warn(remark_lines(summary))
         if summary["verdict"] == "pass":
             return Run(pathlib.Path(summary["path"]))
         text = "\n".join([f"verdict: {summary['verdict']}", *summary["reasons"]])
@@ -101,7 +101,7 @@ class _Simulator:
         options["strict"] = self.strict or options.get("strict", False)
         campaign = fuzz(protocol, **(defaults | options))
         summary = campaign.summary
-        self._warn(summary["check_warnings"] + summary.get("corpus", {}).get("warnings", []))
+        self._warn(remark_lines(summary))
         if campaign.passed:
             return campaign
         parts = [f"verdict: {campaign.verdict}  runs: {summary['runs']}  first seed: {summary['first_seed']}",
@@ -116,7 +116,7 @@ class _Simulator:
     def explore(self, scenario: Place) -> None:
         search = explore(scenario, strict=self.strict, out=self.out)
         summary = search.summary
-        self._warn(summary["check_warnings"] + summary["caveats"])
+        self._warn(remark_lines(summary))
         if search.passed:
             return
         parts = [f"verdict: {search.verdict}", summary["stopped"], summary["undecided"]]

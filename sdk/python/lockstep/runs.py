@@ -11,7 +11,7 @@ from typing import Any, Callable, Iterable, Mapping
 from ._internal.folders import Place
 from ._internal.installation import COMMAND
 from ._internal.plotting import plotting
-from ._internal.simulator import call, log_unjudged, scenario_path
+from ._internal.simulator import call, log_remarks, scenario_path
 from .errors import BadSpec, NoInput, UserError
 from .results import Run, Sweep
 
@@ -28,7 +28,7 @@ def run(scenario: Place, /, *, out: Place = "results/runs", fabric: str | None =
     fabric = fabric or getattr(scenario, "fabric", None)  # of a Finding
     summary = json.loads(call("run", scenario, changes, "--json", out=out, fabric=fabric, trace_steps=trace_steps,
                               strict=strict))
-    log_unjudged(summary)
+    log_remarks(summary)
     return Run(pathlib.Path(summary["path"]).resolve())
 
 
@@ -54,7 +54,7 @@ def run_all(scenario: Place, /, *more: Place, out: Place = "results/runs", fabri
     summary = json.loads(call("run", scenario, changes, *map(scenario_path, more), "--json", out=out, fabric=fabric,
                               jobs=jobs, junit=junit or os.devnull, strict=strict))
     for one in summary["runs"]:
-        log_unjudged({"check_warnings": [f"{one['file']}: {line}" for line in one.get("check_warnings", [])]})
+        log_remarks(one, f"{one['file']}: ")
     runs = {one["file"]: Run(pathlib.Path(one["path"]).resolve()) for one in summary["runs"] if "path" in one}
     errors = {one["file"]: one["error"] for one in summary["runs"] if "error" in one}
     return Suite(summary["verdict"] == "pass", summary["verdict"], runs, errors, summary)
@@ -68,7 +68,7 @@ def sweep(scenario: Place, axes: Mapping[str, Any] | None = None, /, *, repeat: 
     """Runs every point of a scenario's sweep, as `lockstep sweep` does. Needs pandas.
 
     `axes` take the place of the file's whole sweep. Changes are those of run(), and follow the `overrides`, which are
-    written as for --set. With `quiet`, the checks that were not judged are not logged. `on`, `hosts`, `node`,
+    written as for --set. With `quiet`, the warnings and notes are not logged. `on`, `hosts`, `node`,
     `clients` and `ssh` select real nodes. With `reuse`, a finished sweep below `out` is returned instead, if the same
     build made it of the same scenario and files.
     """
@@ -86,7 +86,7 @@ def sweep(scenario: Place, axes: Mapping[str, Any] | None = None, /, *, repeat: 
         path = table[1]
     result = Sweep(pathlib.Path(path).resolve())
     if not quiet:
-        log_unjudged(result.manifest)
+        log_remarks(result.manifest)
     return result
 
 

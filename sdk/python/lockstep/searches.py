@@ -7,7 +7,7 @@ import pathlib
 from typing import Any, Iterable
 
 from ._internal.folders import Place
-from ._internal.simulator import call, log_unjudged, scenario_path
+from ._internal.simulator import call, log_remarks, scenario_path
 from .errors import UserError
 from .results import Check, checks_in
 
@@ -98,7 +98,7 @@ def fuzz(protocol: Place, /, *, seeds: range | str | None = None, minutes: float
         patience=patience, junit=junit, out=out, strict=strict, corpus=corpus, engine=engine, shards=shards,
         sshlogin=sshlogin, sshloginfile=sshloginfile, **{"from": base and scenario_path(base)},
         slurm_option=slurm_option if isinstance(slurm_option, str) else list(slurm_option)))
-    log_unjudged(summary)
+    log_remarks(summary)
     return Campaign(summary["verdict"] == "pass", summary["verdict"], list(map(_finding, summary["firsts"])), summary,
                     summary["never_seen"])
 
@@ -119,7 +119,7 @@ def explore(scenario: Place, /, *, seconds: int | None = None, memory: int | Non
     """
     summary = json.loads(call("explore", scenario, changes, "--json", seconds=seconds, memory=memory, jobs=jobs,
                               all=all, depth_first=depth_first, recompute=recompute, out=out, strict=strict))
-    log_unjudged(summary)
+    log_remarks(summary)
     findings, goals = ([_finding(entry, "name") for entry in summary[key]] for key in ("violations", "goals"))
     passed = summary["verdict"] == "complete" and not summary["unreached"]
     return Exploration(passed, summary["verdict"], findings, summary, goals)

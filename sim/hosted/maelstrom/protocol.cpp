@@ -16,11 +16,18 @@
 #include "sim/scenario/promised_models.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/world/ending.hpp"
+#include "sim/world/run_remarks.hpp"
 #include "sim/world/verdict.hpp"
 
 namespace lockstep::sim::maelstrom {
 
 namespace {
+
+constexpr RemarkKind incomplete_workload_check{"incomplete_workload_check", Severity::note};
+constexpr RemarkKind weak_workload{"weak_workload"};
+constexpr RemarkKind timing_caveat{"timing_caveat", Severity::note};
+constexpr RemarkKind unanswered_message{"unanswered_message", Severity::note};
+constexpr RemarkKind untried_thread_orders{"untried_thread_orders", Severity::note};
 
 hosted::Description maelstrom_description() {
   hosted::Description description{.name = "maelstrom"};
@@ -92,9 +99,9 @@ class TestSession final : public hosted::Session {
     outcome.history = std::move(history_);
     outcome.ended = testbed_.now;
     for (const std::string& note : testbed_.findings.notes)
-      outcome.reasons.push_back("note: " + note);
+      add_by_text(incomplete_workload_check, note, outcome.remarks);
     for (const std::string& warning : testbed_.findings.warnings)
-      outcome.reasons.push_back("warning: " + warning);
+      add_by_text(weak_workload, warning, outcome.remarks);
     const std::vector<std::string>& doubts = testbed_.findings.doubts;
     list_workload_check(outcome.checks);
     if (outcome.verdict != RunVerdict::pass || !outcome.violations.empty() || doubts.empty())
@@ -259,14 +266,15 @@ Outcome run_test(const Scenario& scenario, Fabric& fabric, const RunOptions& opt
   Outcome outcome = hosted::simulate(extended, watched, filtered);
   if (testbed.settings.real_time) outcome.digest = 0;
   if (const std::string text = caveat(testbed, obstacle); !text.empty())
-    outcome.reasons.push_back("note: " + text);
+    outcome.remarks.add(timing_caveat, text);
   if (const auto& message = testbed.unanswered) {
-    outcome.reasons.push_back(
-        fmt::format("note: {} did not answer {} from {}, because it has no request of that type",
+    outcome.remarks.add(
+        unanswered_message,
+        fmt::format("{} did not answer {} from {}, because it has no request of that type",
                     message->dest, excerpt(message->body), message->src));
   }
   if (testbed.has_threads && outcome.verdict != RunVerdict::violated)
-    outcome.reasons.push_back("note: " + untried_races(testbed.preemptions));
+    outcome.remarks.add(untried_thread_orders, untried_races(testbed.preemptions));
   return outcome;
 }
 

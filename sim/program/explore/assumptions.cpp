@@ -14,7 +14,10 @@
 namespace lockstep::sim {
 namespace {
 
-void check_explored_kinds(const Scenario& scenario, const FaultModel& model) {
+constexpr RemarkKind undeclared_fault{"undeclared_fault"};
+constexpr RemarkKind exceeded_limit{"exceeded_limit"};
+
+void check_explored_kinds(const Scenario& scenario, const FaultModel& model, Remarks& remarks) {
   const Exploration& plan = *scenario.exploration;
   const struct {
     const char *key, *kind;
@@ -38,8 +41,10 @@ void check_explored_kinds(const Scenario& scenario, const FaultModel& model) {
           scenario.file, {}, key,
           "fuzz.faults does not allow " + in_quotes(kind) + "; change one of the two");
     }
-    fmt::print(stderr, "warning: {}: {} does not declare that it tolerates '{}'\n", key,
-               scenario.protocol, kind);
+    remarks.add(
+        undeclared_fault,
+        fmt::format("{}: {} does not declare that it tolerates '{}'", key, scenario.protocol, kind),
+        key);
   }
 }
 
@@ -59,13 +64,14 @@ void check_explored_limits(const Scenario& scenario, const FaultLimits& limits) 
   }
 }
 
-void warn_of_declared_limits(const Scenario& scenario, const Json& written) {
+void warn_of_declared_limits(const Scenario& scenario, const Json& written, Remarks& remarks) {
   const Exploration& plan = *scenario.exploration;
   if (!scenario.format->definition) return;
   if (hosted::is_synchronous(scenario.format->definition->description())) {
-    fmt::print(stderr,
-               "warning: a search has no common clock, so it may exceed the protocol's max_delay; "
-               "confirm a violation with a run that has limits.max_delay\n");
+    remarks.add(exceeded_limit,
+                "a search has no common clock, so it may exceed the protocol's max_delay; "
+                "confirm a violation with a run that has limits.max_delay",
+                "max_delay");
   }
   if (plan.crashes + plan.wipes == 0) return;
   const Json declared = hosted::declared_limits(scenario.format->definition->description());
@@ -73,22 +79,26 @@ void warn_of_declared_limits(const Scenario& scenario, const Json& written) {
     if (!declared.contains(key) || written.value("limits", Json()).contains(key)) continue;
     const std::size_t most = plan.crashes + plan.wipes + scenario.down.size();
     if (declared[key].is_number() && declared[key].get<std::size_t>() >= most) continue;
-    fmt::print(stderr,
-               "warning: the search may exceed the protocol's limit {}; copy the limit to the key "
-               "'limits', or lower explore.crashes\n",
-               key);
+    remarks.add(
+        exceeded_limit,
+        fmt::format("the search may exceed the protocol's limit {}; copy the limit to the key "
+                    "'limits', or lower explore.crashes",
+                    key),
+        key);
   }
 }
 
 }  // namespace
 
-void check_search_assumptions(const Scenario& scenario) {
+Remarks check_search_assumptions(const Scenario& scenario) {
+  Remarks remarks;
   const Protocol& protocol = protocol_named(scenario.protocol);
   const Json written = Json::parse(scenario.resolved);
   if (protocol.attacks)
-    check_explored_kinds(scenario, FaultModel(protocol, written, scenario.file));
+    check_explored_kinds(scenario, FaultModel(protocol, written, scenario.file), remarks);
   if (scenario.limits) check_explored_limits(scenario, *scenario.limits);
-  warn_of_declared_limits(scenario, written);
+  warn_of_declared_limits(scenario, written, remarks);
+  return remarks;
 }
 
 }  // namespace lockstep::sim

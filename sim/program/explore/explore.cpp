@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 
 #include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/unused_flags.hpp"
 #include "sim/program/explore/assumptions.hpp"
 #include "sim/program/explore/limits.hpp"
 #include "sim/program/explore/summary.hpp"
@@ -11,6 +12,7 @@
 #include "sim/scenario/formats.hpp"
 #include "sim/search/explore/start.hpp"
 #include "sim/world/trace/json_text.hpp"
+#include "sim/world/unused_keys.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -43,7 +45,12 @@ Scenario load_for_search(ScenarioFlags flags) {
 
 int explore_file(const ExploreFlags& flags) {
   const Scenario scenario = load_for_search(flags.scenario);
-  check_search_assumptions(scenario);
+  Remarks remarks = check_search_assumptions(scenario);
+  warn_of_unused_keys(scenario, remarks);
+  if (flags.options.depth_first && flags.jobs.value_or(1) > 1)
+    note_unused_flags({"--jobs"}, {"--jobs"}, "with --depth-first", remarks);
+  // A search may take hours, so these come first.
+  for (const std::string& line : remarks.lines()) fmt::print(stderr, "{}\n", line);
   require_writable(flags.out);
   SearchLimits limits(flags.seconds, flags.memory.value_or(default_search_mib()));
   explore::Options options = flags.options;
@@ -55,6 +62,7 @@ int explore_file(const ExploreFlags& flags) {
     limits.clear_progress();
     Json summary = summarise_search(scenario, report, flags.out);
     summary["seconds"] = limits.elapsed();
+    summary["remarks"] = remarks.json();
     flags.json ? fmt::print("{}\n", json_text(summary)) : print_search(summary);
     return search_exit_code(report);
   } catch (const explore::NotDeterministic& error) {

@@ -23,6 +23,7 @@
 #include "sim/scenario/write_json.hpp"
 #include "sim/search/guided/encoding.hpp"
 #include "sim/world/registry.hpp"
+#include "sim/world/run_remarks.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -41,7 +42,7 @@ Json answer_of(const Scenario& scenario, const Outcome& outcome) {
               {"delivered", outcome.delivered},
               {"ended_ns", outcome.ended.ns()},
               {"struck", struck},
-              {"warnings", outcome.protocol_warnings},
+              {"remarks", outcome.remarks.json()},
               {"witnesses", signs_in(outcome)}};
   if (end.kind != RunEnd::Kind::passed) {
     answer["rule"] = end.rule;
@@ -278,6 +279,7 @@ class Campaign {
   RunEnd take_replay(const CorpusEntry& entry, const WorkerAnswer& answer, const Json& told) {
     RunEnd end = end_from(answer, told);
     result_.timed_out += answer.progressing ? 1 : 0;
+    ++result_.replays;
     if (!told.is_null()) add(told);
     if (end.finding()) report(entry, end);
     return end;
@@ -408,10 +410,7 @@ class Campaign {
     result_.judged += CheckEvidence::from_json(told.at("judged"));
     result_.checks += CheckList::from_json(told.at("checks"));
     result_.never_seen.add(told.at("seen"));
-    for (const Json& warning : told.at("warnings")) {
-      if (result_.warnings.size() < campaign_warnings)
-        result_.warnings.insert(warning.get<std::string>());
-    }
+    result_.add_remarks(Remarks::from_json(told.at("remarks")));
     std::vector<Struck> struck;
     for (const Json& s : told.at("struck")) {
       struck.push_back({s[0].get<std::string>(), s[1].get<std::string>(), s[2].get<std::string>(),
@@ -437,6 +436,13 @@ class Campaign {
 };
 
 }  // namespace
+
+void CampaignResult::add_remarks(const Remarks& more) {
+  remarks += more;
+  for (std::string& text : texts_of(more, Severity::warning)) {
+    if (warnings.size() < campaign_warnings) warnings.insert(std::move(text));
+  }
+}
 
 Json last_scenario(const CampaignPlan& plan) {
   if (!is_guided(plan)) return drawn_scenario(plan, plan.last);

@@ -28,7 +28,7 @@ namespace lockstep::sim {
 constexpr std::uint64_t campaign_search_steps = 300'000;
 // A run that makes progress may take this many times --patience.
 constexpr int slow_run_factor = 10;
-constexpr std::size_t campaign_warnings = 20;  // the most that a campaign keeps
+constexpr std::size_t campaign_warnings = 20;  // the most in CampaignResult::warnings
 
 class Corpus;
 struct CrashPoints;
@@ -60,6 +60,8 @@ struct CampaignPlan {
   std::optional<Overrides> kept = {};
   std::map<std::string, std::string> misfits = {};  // why the fixed values fit no run of a strategy
   std::shared_ptr<const CrashPoints> crash_points = {};  // null if the campaign does not try each
+  bool ignores_traitors = false;  // a Byzantine protocol need not meet a faulty node
+  Remarks remarks = {};           // on the command line
 };
 
 struct Finding {
@@ -88,7 +90,7 @@ struct CampaignResult {
   std::uint64_t timed_out = 0;  // runs that were too slow to finish; the campaign cannot pass
   CheckEvidence judged = {};
   NeverSeen never_seen = {};
-  std::set<std::string> warnings = {};  // the distinct Outcome::protocol_warnings
+  std::set<std::string> warnings = {};  // the texts of a few warnings in `remarks`
   CheckList checks = {};
   bool strict = false;  // as in the plan
   std::vector<std::pair<std::uint64_t, std::uint64_t>> shards = {};  // first and last seeds
@@ -96,6 +98,10 @@ struct CampaignResult {
   std::uint64_t differed = 0;   // of the runs in `twice`
   std::map<std::string, std::uint64_t> strategy_runs = {};
   std::uint64_t points_in_recoveries = 0;  // that the runs for crash points have seen
+  Remarks remarks = {};                    // of the runs and replays
+  std::uint64_t replays = 0;               // of the corpus; not included in `runs`
+
+  void add_remarks(const Remarks& more);
 };
 
 // Whether the scenario of a seed depends on the campaign's earlier runs (sim/search/guided).

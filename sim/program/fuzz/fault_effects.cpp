@@ -1,31 +1,18 @@
 #include "sim/program/fuzz/fault_effects.hpp"
 
 #include <algorithm>
-#include <string_view>
-#include <utility>
 
 #include "sim/program/fuzz/generation.hpp"
+#include "sim/program/run/idle_faults.hpp"
 
 namespace lockstep::sim {
 namespace {
 
-// These faults can strike and still change nothing, for example on a link without messages. Each
-// has the coverage condition that shows its effect.
-constexpr std::pair<std::string_view, const char*> signs_of_effect[] = {
-    {"lose", "message_lost"},    {"duplicate", "message_duplicated"},
-    {"delay", "message_late"},   {"corrupt", "message_corrupted"},
-    {"clog", "message_clogged"}, {"fail_sync", "sync_failed"},
-    {"flip", "bit_flipped"},     {"misdirect", "misdirected"},
-    {"crash", "crashed"},        {"twins", "twins"},
-    {"pause", "paused"},         {"stall_disk", "disk_stalled"},
-    {"full_disk", "disk_full"}};
 constexpr const char* sign_of_cut = "message_cut";
 
 bool had_effect(const std::string& kind, const Json& coverage, bool of_programs) {
   const Json& seen = coverage.at("witnesses");
-  for (const auto& [fault, sign] : signs_of_effect) {
-    if (kind == fault) return seen.contains(sign);
-  }
+  if (const char* const sign = sign_of_effect(kind)) return seen.contains(sign);
   // Unlike the connections of a library, the links of a program lose what crosses a cut.
   if (kind == "partition" && of_programs) return seen.contains(sign_of_cut);
   if (kind == "traitor" && seen.contains("lied")) return true;  // in rounds, where nothing strikes

@@ -11,13 +11,14 @@
 
 #include "core/base/random.hpp"
 #include "sim/hosted/administration/requests.hpp"
-#include "sim/hosted/fuzzing.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/flag_order.hpp"
 #include "sim/program/common/own_command.hpp"
 #include "sim/program/common/progress_log.hpp"
+#include "sim/program/common/unused_flags.hpp"
 #include "sim/program/common/whole_files.hpp"
 #include "sim/program/fuzz/campaign.hpp"
+#include "sim/program/fuzz/campaign_remarks.hpp"
 #include "sim/program/fuzz/corpus.hpp"
 #include "sim/program/fuzz/crash_points.hpp"
 #include "sim/program/fuzz/distributed.hpp"
@@ -141,16 +142,11 @@ std::uint64_t fresh_seed() {
          1'000'000'000'000 / 1'000'000 * 1'000'000;
 }
 
-void warn_of_skipped_requests(const ProtocolFormat& format) {
-  if (format.definition == nullptr) return;
-  for (const hosted::PayloadType& request : format.definition->description().requests) {
-    const std::string* argument = hosted::argument_without_values(request);
-    if (argument == nullptr) continue;
-    fmt::print(stderr,
-               "warning: the request '{}' is not fuzzed; give its field '{}' a default or example "
-               "values\n",
-               request.name, *argument);
-  }
+void note_flags_without_effect(const FuzzFlags& flags, Remarks& notes) {
+  if (flags.no_write)
+    note_unused_flags(flags.given, {"--out", "--shrink-seconds"}, "with --no-write", notes);
+  if (flags.json)
+    note_unused_flags(flags.given, {"--shrink-seconds", "--verbose"}, "with --json", notes);
 }
 
 // Tries the settings on one scenario, so that a mistake in them does not become a finding.
@@ -163,6 +159,10 @@ void add_settings(const FuzzFlags& flags, const ProtocolFormat& format, Campaign
                                                       std::vector<std::string>());
   }
   for (const std::string& rule : flags.ignored) {
+    if (rule == faulty_nodes_name && std::ranges::count(format.rules, rule) == 0) {
+      plan.ignores_traitors = true;
+      continue;
+    }
     if (const std::string why = why_not_ignorable(format, rule); !why.empty())
       throw BadUsage("--ignore: " + why);
     if (std::ranges::count(settings.ignored, rule) == 0) settings.ignored.push_back(rule);
@@ -173,7 +173,7 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
   CampaignPlan plan;
   read_subject(flags, plan);
   const ProtocolFormat& format = protocol_named(plan.protocol).format;
-  if (!plan.base && !flags.shard_result) warn_of_skipped_requests(format);
+  note_flags_without_effect(flags, plan.remarks);
   plan.budget = flags.budget == "none" ? Budget::none : Budget::majority;
   if (flags.seeds.empty()) {
     plan.first = fresh_seed();

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/scenario/adversary.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/world/byzantine/declaration.hpp"
@@ -44,6 +45,17 @@ std::vector<std::string> rules_with_deadline(const ProtocolFormat& format) {
   return rules;
 }
 
+bool had_faulty_node(const Scenario& scenario, const Outcome& outcome) {
+  const auto corrupts = [](const Struck& one) {
+    return one.kind == "traitor" || one.kind == "twins";
+  };
+  if (std::ranges::any_of(outcome.struck, corrupts)) return true;
+  const auto& schedule = scenario.byzantine;
+  // The code of an adaptive adversary chooses its traitors during the run.
+  return schedule && (!schedule->faulty().empty() ||
+                      (schedule->adversary && !schedule->adversary->code.empty()));
+}
+
 std::vector<std::string> payload_names(const std::vector<hosted::PayloadType>& types) {
   std::vector<std::string> names;
   for (const hosted::PayloadType& type : types) names.push_back(type.name);
@@ -69,9 +81,13 @@ Json NeverSeen::seen_in(const Scenario& scenario, const Outcome& outcome,
       if (operation.outcome == HistoryOperation::Outcome::ok) successes.insert(operation.verb);
     }
   }
-  return {{"attempts", attempts},    {"successes", successes},      {"messages", events.messages},
-          {"timers", events.timers}, {"requests", events.requests}, {"coverage", outcome.witnesses},
-          {"liveness", deadlines}};
+  Json seen{{"attempts", attempts},        {"successes", successes},
+            {"messages", events.messages}, {"timers", events.timers},
+            {"requests", events.requests}, {"coverage", outcome.witnesses},
+            {"liveness", deadlines}};
+  if (scenario.nodes > 1) seen[several_nodes].push_back("yes");
+  if (had_faulty_node(scenario, outcome)) seen[faulty_nodes].push_back("yes");
+  return seen;
 }
 
 void NeverSeen::add(const Json& seen) {
@@ -92,6 +108,11 @@ Json NeverSeen::seen() const {
     lists[entry.substr(0, space)].push_back(entry.substr(space + 1));
   }
   return lists;
+}
+
+bool NeverSeen::has_seen_any(const std::string& kind) const {
+  const auto first = seen_.lower_bound(kind + " ");
+  return first != seen_.end() && first->starts_with(kind + " ");
 }
 
 Json NeverSeen::json(const Protocol& protocol) const {

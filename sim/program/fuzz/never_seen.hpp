@@ -14,12 +14,18 @@ namespace lockstep::sim {
 
 class NeverSeen {
  public:
+  // Besides the kinds in json(), these are seen in a run with such nodes.
+  static constexpr const char* several_nodes = "several_nodes";
+  static constexpr const char* faulty_nodes = "faulty_nodes";
+
   // What a worker reports of one run, for add().
   [[nodiscard]] static Json seen_in(const Scenario& scenario, const Outcome& outcome,
                                     const hosted::SeenEvents& events);
   void add(const Json& seen);
   // All that was added, in the same form.
   [[nodiscard]] Json seen() const;
+  // Whether a run had anything of this kind, such as "messages".
+  [[nodiscard]] bool has_seen_any(const std::string& kind) const;
 
   // Lists of names by kind. Only a hosted protocol has "messages", "timers" and "requests".
   [[nodiscard]] Json json(const Protocol& protocol) const;

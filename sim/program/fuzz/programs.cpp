@@ -24,8 +24,6 @@
 namespace lockstep::sim {
 namespace {
 
-constexpr const char* unmodelled_check = "the effect of unmodelled behaviour";
-
 // Below this many calls, a start takes only milliseconds.
 constexpr std::uint64_t calls_of_a_dear_start = 1500, most_rounds = 8;
 
@@ -166,19 +164,6 @@ WorkerLimits worker_limits(std::chrono::seconds patience, bool of_programs) {
 }
 
 void complete_checks(const CampaignPlan& plan, CampaignResult& result) {
-  const auto is_unmodelled = [](const std::string& warning) {
-    return warning.starts_with("a program ");
-  };
-  std::vector<std::string> unmodelled;
-  std::ranges::copy_if(result.warnings, std::back_inserter(unmodelled), is_unmodelled);
-  if (!unmodelled.empty() && result.checks.entries().contains(unmodelled_check)) {
-    const bool has_more = result.warnings.size() == campaign_warnings;
-    result.checks.skipped(
-        unmodelled_check,
-        fmt::format("{}{}", fmt::join(unmodelled, ", and "), has_more ? ", and more" : ""),
-        result.checks.entries().at(unmodelled_check).remedy);
-    std::erase_if(result.warnings, is_unmodelled);
-  }
   const std::string name = "repeatability";
   if (result.checks.entries().contains(name)) return;  // the host prevents it
   if (plan.twice_percent == 0) return result.checks.waived(name, "--twice 0");

@@ -30,9 +30,7 @@ void find_start_of_service(CampaignPlan& plan);
 // use.
 [[nodiscard]] WorkerLimits worker_limits(std::chrono::seconds patience, bool of_programs);
 
-// The list of checks keeps one reason for each check, but runs may meet different things that are
-// not modelled. So these travel as warnings, until this function puts them all into the list.
-// Also adds the check "repeatability".
+// Adds the check "repeatability".
 void complete_checks(const CampaignPlan& plan, CampaignResult& result);
 
 // Runs the scenario twice. Returns the first outcome, and says how the second run differed from it,

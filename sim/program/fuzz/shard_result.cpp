@@ -80,7 +80,7 @@ Json run_campaign_shard(const CampaignPlan& plan) {
              {"judged", result.judged.json()},
              {"checks", result.checks.json()},
              {"seen", result.never_seen.seen()},
-             {"warnings", result.warnings},
+             {"remarks", result.remarks.json()},
              {"strategies", result.strategy_runs},
              {"points_in_recoveries", result.points_in_recoveries},
              {"found", found},
@@ -116,10 +116,7 @@ void merge_campaign_shard(const Json& shard, const CampaignPlan& plan, const Cam
   for (const auto& [name, runs] : shard.at("strategies").items())
     total.strategy_runs[name] += runs.get<std::uint64_t>();
   total.points_in_recoveries += shard.value("points_in_recoveries", std::uint64_t{0});
-  for (const Json& warning : shard.at("warnings")) {
-    if (total.warnings.size() < campaign_warnings)
-      total.warnings.insert(warning.get<std::string>());
-  }
+  total.add_remarks(Remarks::from_json(shard.at("remarks")));
   for (const Json& found : shard.at("found")) {
     Finding finding = decode_finding(found);
     finding.first_seed = shard.at("first_seed").get<std::uint64_t>();

@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <sstream>
 
 #include "sim/check/judging/evidence.hpp"
 #include "sim/program/common/repeated_reason.hpp"
+#include "sim/program/fuzz/campaign_remarks.hpp"
 #include "sim/program/fuzz/corpus.hpp"
 #include "sim/program/fuzz/crash_points.hpp"
 #include "sim/program/fuzz/fault_effects.hpp"
@@ -17,6 +19,7 @@
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/world/registry.hpp"
+#include "sim/world/run_remarks.hpp"
 
 namespace lockstep::sim {
 
@@ -43,7 +46,8 @@ static std::string unchecked_model(const CampaignPlan& plan, const CheckList& ch
   return {};
 }
 
-static std::string checks_text(const CampaignPlan& plan, const CampaignResult& result) {
+static std::string checks_text(const CampaignPlan& plan, const CampaignResult& result,
+                               bool verbose) {
   CheckList shown = result.checks;
   if (shown.entries().empty() && result.runs > 0 && result.findings == 0)
     return "checked: nothing; the protocol declares no checks\n";
@@ -54,9 +58,9 @@ static std::string checks_text(const CampaignPlan& plan, const CampaignResult& r
   const auto recovery = shown.entries().find("recovery");
   if (result.strict || recovery == shown.entries().end() ||
       recovery->second.reason != no_liveness_promise)
-    return shown.text(!plan.programs.empty());
+    return shown.text(verbose || !plan.programs.empty());
   shown.remove("recovery");
-  return shown.text(false) + "not checked: liveness (the protocol promises none)\n";
+  return shown.text(verbose) + "not checked: liveness (the protocol promises none)\n";
 }
 
 std::string why_undecided(const CampaignPlan& plan, const CampaignResult& result) {
@@ -69,7 +73,9 @@ std::string why_undecided(const CampaignPlan& plan, const CampaignResult& result
   if (result.undecided == result.runs) return "every run was undecided";
   if (std::string gap = unchecked_model(plan, result.checks); !gap.empty()) return gap;
   if (std::string gap = result.never_seen.operation_gap(); !gap.empty()) return gap;
-  return result.strict ? result.checks.strict_objection() : "";
+  if (!result.strict) return {};
+  const std::string objection = objection_to_idle_campaign(plan, result);
+  return objection.empty() ? result.checks.strict_objection() : objection;
 }
 
 std::string speed_text(const CampaignPlan& plan, const CampaignResult& result) {
@@ -84,6 +90,33 @@ static const char* campaign_verdict(const CampaignPlan& plan, const CampaignResu
   if (result.findings > 0) return "violated";
   if (result.interrupted) return "interrupted";
   return why_undecided(plan, result).empty() ? "pass" : "undecided";
+}
+
+static std::string idle_faults_text(const CampaignPlan& plan, const CampaignResult& result) {
+  const std::vector<std::string> idle = faults_without_effect(plan, result);
+  if (idle.empty() || result.findings > 0) return {};
+  return fmt::format("faults without effect: {}\n", fmt::join(idle, ", "));
+}
+
+static std::string undecided_runs_text(const CampaignResult& result) {
+  if (!result.first_undecided) return {};
+  return fmt::format("undecided: {} runs, the first with seed {}: {}\n", result.undecided,
+                     *result.first_undecided, result.undecided_text);
+}
+
+static std::string never_seen_text(const CampaignPlan& plan, const CampaignResult& result) {
+  if (result.findings > 0 || !plan.programs.empty()) return {};
+  return result.never_seen.text(protocol_named(plan.protocol));
+}
+
+// All that the text says about untested parts, except for the list of checks and the corpus.
+static std::vector<std::string> lines_of_remarks(const CampaignPlan& plan,
+                                                 const CampaignResult& result) {
+  std::vector<std::string> lines = remark_lines(plan, result, false);
+  std::istringstream more(idle_faults_text(plan, result) + undecided_runs_text(result) +
+                          never_seen_text(plan, result));
+  for (std::string line; std::getline(more, line);) lines.push_back(line);
+  return lines;
 }
 
 Json CampaignSummary::json() const {
@@ -124,7 +157,9 @@ Json CampaignSummary::json() const {
            {"messages_per_s", result.messages / result.wall_seconds},
            {"coverage", result.coverage.json()},
            {"never_seen", result.never_seen.json(protocol_named(plan.protocol))},
-           {"warnings", result.warnings},
+           {"warnings", texts_of(remarks_for_user(plan, result), Severity::warning)},
+           {"remarks", remarks_of(plan, result).json()},
+           {"remark_lines", lines_of_remarks(plan, result)},
            {"strategies", strategy_report(plan, result)},
            {"faults_without_effect", faults_without_effect(plan, result)},
            {"settings", settings},
@@ -146,15 +181,11 @@ std::string CampaignSummary::text(bool verbose) const {
   if (verbose) out += used_strategies_text(strategies);
   if (verbose || result.findings == 0) out += skipped_strategies_text(strategies);
   out += crash_point_text(crash_point_coverage(plan, result));
-  if (const auto idle = faults_without_effect(plan, result); !idle.empty() && result.findings == 0)
-    out += fmt::format("faults without effect: {}\n", fmt::join(idle, ", "));
+  out += idle_faults_text(plan, result);
   for (const auto& [fingerprint, times] : findings.times) {
     if (verbose || result.findings > 1) out += fmt::format("{} times: {}\n", times, fingerprint);
   }
-  if (result.first_undecided) {
-    out += fmt::format("undecided: {} runs, the first with seed {}: {}\n", result.undecided,
-                       *result.first_undecided, result.undecided_text);
-  }
+  out += undecided_runs_text(result);
   const double wall = result.wall_seconds;
   out += fmt::format("{}: {} run{} in {:.1f} s, {}, {:.0f} messages/s; {} run twice", plan.protocol,
                      result.runs, result.runs == 1 ? "" : "s", wall, speed_text(plan, result),
@@ -169,11 +200,10 @@ std::string CampaignSummary::text(bool verbose) const {
   }
   if (result.findings > 0 && !result.incomplete.empty()) out += result.incomplete + "\n";
   if (plan.corpus != nullptr) out += plan.corpus->text();
-  for (const std::string& warning : result.warnings) out += "warning: " + warning + "\n";
+  for (const std::string& line : remark_lines(plan, result, verbose)) out += line + "\n";
   if (!settings.empty()) out += fmt::format("settings: {}\n", fmt::join(settings, ", "));
-  if (result.findings == 0 && plan.programs.empty())
-    out += result.never_seen.text(protocol_named(plan.protocol));
-  out += "judged: " + result.judged.text() + "\n" + checks_text(plan, result);
+  out += never_seen_text(plan, result);
+  out += "judged: " + result.judged.text() + "\n" + checks_text(plan, result, verbose);
   const std::string why = why_undecided(plan, result);
   if (!why.empty() && !is_repeated_by_warning(why, result.checks.warnings(false)))
     out += why + "\n";

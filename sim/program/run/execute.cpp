@@ -1,5 +1,6 @@
 #include "sim/program/run/execute.hpp"
 
+#include "sim/program/run/idle_faults.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/exploration.hpp"
 #include "sim/world/declared_checks.hpp"
@@ -51,6 +52,7 @@ static Outcome simulate_on(const Scenario& scenario, [[maybe_unused]] FabricKind
 
 Outcome execute(const Scenario& scenario, FabricKind kind, const RunOptions& options) {
   Outcome outcome = simulate_on(scenario, kind, options);
+  note_idle_faults(scenario, outcome);
   conclude_checks(scenario, outcome);
   return outcome;
 }

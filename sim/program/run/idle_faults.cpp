@@ -3,37 +3,150 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/scenario/exploration.hpp"
+#include "sim/scenario/formats.hpp"
+#include "sim/scenario/rounds.hpp"
+#include "sim/world/idle_remarks.hpp"
 
 namespace lockstep::sim {
+namespace {
 
-void note_idle_faults(const Scenario& scenario, Outcome& outcome) {
-  if (outcome.verdict != RunVerdict::pass || !outcome.violations.empty()) return;
-  if (scenario.exploration && scenario.exploration->schedule) return;
-  std::map<std::string, std::vector<std::string>> places;  // by kind
+struct SignOfEffect {
+  std::string_view kind;
+  const char *condition, *otherwise;
+};
+
+constexpr const char* without_messages = "it met no message";
+constexpr const char* without_writes = "it met no write";
+constexpr SignOfEffect signs_of_faults[] = {
+    {"lose", "message_lost", "it lost no message"},
+    {"duplicate", "message_duplicated", "it copied no message"},
+    {"delay", "message_late", "it delayed no message"},
+    {"corrupt", "message_corrupted", "it damaged no message"},
+    {"clog", "message_clogged", without_messages},
+    {"fail_sync", "sync_failed", without_writes},
+    {"flip", "bit_flipped", "the disk had no record"},
+    {"misdirect", "misdirected", without_writes},
+    {"stall_disk", "disk_stalled", without_writes},
+    {"full_disk", "disk_full", without_writes},
+    {"crash", "crashed", "it met no running node"},
+    {"pause", "paused", "it met no running node"},
+    {"twins", "twins", "it started no second copy"}};
+
+const SignOfEffect* find_sign(std::string_view kind) {
+  const auto* const sign = std::ranges::find(signs_of_faults, kind, &SignOfEffect::kind);
+  return sign == std::end(signs_of_faults) ? nullptr : sign;
+}
+
+bool was_seen(const Outcome& outcome, std::string_view condition) {
+  return std::ranges::count(outcome.witnesses, condition) > 0;
+}
+
+// Why the faults of this kind changed nothing although they struck. Null if they may have.
+const char* why_void(const Scenario& scenario, const Outcome& outcome, const std::string& kind) {
+  if (!outcome.messages) return nullptr;  // real nodes do not show every effect
+  if (const SignOfEffect* const sign = find_sign(kind))
+    return was_seen(outcome, sign->condition) ? nullptr : sign->otherwise;
+  if (kind == "clock" && !was_seen(outcome, "clock_jumped") && !was_seen(outcome, "clock_drifted"))
+    return "it changed no clock";
+  // A cut also resets idle connections.
+  const bool cuts = kind == "partition" || kind == "isolate" || kind == "cut";
+  if (cuts && outcome.messages->lost.cut == 0 && !scenario.network.connections)
+    return without_messages;
+  return nullptr;
+}
+
+struct ListedFaults {
+  std::vector<std::string> places;
+  bool needs_running_node = false;
+};
+
+std::map<std::string, ListedFaults> faults_by_kind(const Scenario& scenario) {
+  std::map<std::string, ListedFaults> kinds;
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
     const Fault& fault = scenario.faults[i];
     // The run itself reports a fault whose event never came.
     if (fault.when == Fault::When::event && fault.trigger.kind != Trigger::Kind::struck) continue;
-    places[key_of(fault.action)].push_back(fmt::format("faults[{}]", i));
+    ListedFaults& listed = kinds[key_of(fault.action)];
+    listed.places.push_back(fmt::format("faults[{}]", i));
+    listed.needs_running_node = std::holds_alternative<Crash>(fault.action) ||
+                                std::holds_alternative<Pause>(fault.action) ||
+                                std::holds_alternative<Tell>(fault.action);
   }
-  for (const char* repair : {"heal", "restart", "resume"}) places.erase(repair);
-  for (const auto& [kind, listed] : places) {
-    const bool needs_running_node = kind == "crash" || kind == "pause";
-    std::uint64_t hits = 0;
-    for (const Struck& one : outcome.struck) {
-      if (one.kind == kind && !(needs_running_node && one.role == "down")) hits += one.times;
+  for (const char* repair : {"heal", "restart", "resume"}) kinds.erase(repair);
+  return kinds;
+}
+
+std::uint64_t hits_of(const Outcome& outcome, std::string_view kind, bool needs_running_node) {
+  std::uint64_t hits = 0;
+  for (const Struck& one : outcome.struck) {
+    if (one.kind == kind && !(needs_running_node && one.role == "down")) hits += one.times;
+  }
+  return hits;
+}
+
+void note_idle_traitors(const Scenario& scenario, Outcome& outcome) {
+  // By Treason::Kind.
+  constexpr const char* conditions[] = {"kept_silent", "lied",   "equivocated",
+                                        "replayed",    "forged", "forged"};
+  std::map<Treason::Kind, std::vector<std::string>> places;
+  const auto add = [&](const Treason& treason, const std::string& place) {
+    if (was_seen(outcome, conditions[static_cast<std::size_t>(treason.kind)])) return;
+    std::vector<std::string>& listed = places[treason.kind];
+    if (listed.empty() || listed.back() != place) listed.push_back(place);
+  };
+  // If no such fault has struck, another note says so.
+  const std::size_t faults = hits_of(outcome, "traitor", false) > 0 ? scenario.faults.size() : 0;
+  for (std::size_t i = 0; i < faults; ++i) {
+    if (const auto* traitor = std::get_if<Traitor>(&scenario.faults[i].action)) {
+      for (const Treason& treason : traitor->does) add(treason, fmt::format("faults[{}]", i));
     }
-    if (hits >= listed.size()) continue;
-    outcome.reasons.push_back(
-        fmt::format("note: {}{} ({}) had no effect; check the times, targets and limits",
-                    hits == 0 ? "" : fmt::format("at least {} of ", listed.size() - hits),
-                    fmt::join(listed, ", "), kind));
   }
+  if (scenario.byzantine) {
+    for (const byzantine::Round& round : scenario.byzantine->rounds) {
+      for (const byzantine::Change& change : round.changes) add(change.does, "rounds");
+    }
+  }
+  for (const auto& [kind, listed] : places) {
+    outcome.remarks.add(idle_traitor,
+                        fmt::format("the traitors' behaviour '{}' in {} had no effect on any "
+                                    "message; check that they send the message that it names",
+                                    name_of(kind), fmt::join(listed, ", ")),
+                        std::string(name_of(kind)));
+  }
+}
+
+}  // namespace
+
+const char* sign_of_effect(std::string_view kind) {
+  const SignOfEffect* const sign = find_sign(kind);
+  return sign == nullptr ? nullptr : sign->condition;
+}
+
+void note_idle_faults(const Scenario& scenario, Outcome& outcome) {
+  if (!outcome.violations.empty()) return;  // the run may have ended before its faults
+  if (scenario.exploration && scenario.exploration->schedule) return;
+  for (const auto& [kind, listed] : faults_by_kind(scenario)) {
+    const std::uint64_t hits = hits_of(outcome, kind, listed.needs_running_node);
+    const char* const cause = hits == 0 ? nullptr : why_void(scenario, outcome, kind);
+    const std::size_t count = listed.places.size();
+    if (hits >= count && cause == nullptr) continue;
+    const bool is_partly = hits > 0 && cause == nullptr;
+    outcome.remarks.add(
+        idle_fault,
+        fmt::format("{}{} ({}) had no effect{}; check the times, targets and limits",
+                    is_partly ? fmt::format("at least {} of ", count - hits) : "",
+                    fmt::join(listed.places, ", "), kind,
+                    cause == nullptr ? "" : std::string(", because ") + cause),
+        kind);
+  }
+  if (outcome.messages) note_idle_traitors(scenario, outcome);
 }
 
 }  // namespace lockstep::sim

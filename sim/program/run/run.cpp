@@ -16,6 +16,7 @@
 #include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/repeated_reason.hpp"
 #include "sim/program/common/terminal.hpp"
+#include "sim/program/common/unused_flags.hpp"
 #include "sim/program/results/judged_file.hpp"
 #include "sim/program/results/program_logs.hpp"
 #include "sim/program/results/results.hpp"
@@ -32,6 +33,7 @@
 #include "sim/scenario/program_files.hpp"
 #include "sim/world/declared_checks.hpp"
 #include "sim/world/evidence.hpp"
+#include "sim/world/run_remarks.hpp"
 #include "sim/world/trace/json_text.hpp"
 #include "sim/world/trace/story.hpp"
 
@@ -52,6 +54,7 @@ struct RunFlags : PlacementFlags {
   bool in_suite = false;  // this is one of several runs
   std::optional<std::uint64_t> sample_rows;
   bool with_timeline = false;  // in the JSON summary
+  std::vector<std::string> given;  // the names of the flags on the command line
 };
 
 constexpr std::size_t most_shiviz_bytes = 64u << 20;
@@ -113,6 +116,15 @@ void check_placement(const RunFlags& flags) {
   }
 }
 
+Remarks unused_flags_of(const RunFlags& flags) {
+  Remarks notes;
+  if (!flags.in_suite) note_unused_flags(flags.given, {"--jobs"}, "on a single file", notes);
+  if (flags.no_write)
+    note_unused_flags(flags.given, {"--out", "--shiviz-events"}, "with --no-write", notes);
+  if (flags.on != "simulator") note_unused_flags(flags.given, {"--fabric"}, "on real nodes", notes);
+  return notes;
+}
+
 // Replaces this program with lockstep-processes. Returns only if that fails.
 int hand_over_to_harness(const RunFlags& flags) {
   const std::string server = sibling("lockstepd");
@@ -154,7 +166,9 @@ Outcome run_on_real_nodes(const RunFlags& flags, const std::string& program,
   placement.remote_clients = flags.clients == "hosts";
   real::Result result = backend(*record.scenario, placement, listener);
   record.fabric = "processes";
-  record.command += flags.repeating();
+  ScenarioFlags without_fabric = flags.scenario;
+  without_fabric.fabric.clear();
+  record.command = without_fabric.repeating("run") + flags.repeating();
   record.more["node"] = on_lockstepd ? "lockstepd" : "generic";
   record.more["differences"] = result.differences;
   if (on_lockstepd) record.more["unknowable_witnesses"] = result.unobservable;
@@ -165,6 +179,7 @@ Outcome run_on_real_nodes(const RunFlags& flags, const std::string& program,
   for (const std::string& line : result.differences) {
     if (!flags.quiet && !flags.json) fmt::print("differs from the simulator: {}\n", line);
   }
+  if (!on_lockstepd) note_idle_faults(*record.scenario, result.outcome);
   conclude_checks(*record.scenario, result.outcome);
   return std::move(result.outcome);
 }
@@ -293,7 +308,7 @@ int run(const RunFlags& flags) {
   if (writes_late) open_folder(flags, scenario, folder);
   const std::chrono::duration<double> wall = std::chrono::steady_clock::now() - start;
   record.wall_seconds = wall.count();
-  if (simulated) note_idle_faults(scenario, outcome);
+  append_remarks(unused_flags_of(flags), outcome);
   if (flags.shiviz_events) record.shiviz = {*flags.shiviz_events, most_shiviz_bytes};
   if (second) record.twice = second->difference();
   const bool differs = flags.twice && !first.repeat(flags.scenario, record, outcome);
@@ -338,6 +353,7 @@ constexpr const char* run_description =
 
 RunFlags& add_common_flags(Word& word, const std::string& default_fabric) {
   auto& flags = word.keep<RunFlags>();
+  word.given = &flags.given;
   flags.scenario.add_to(word, default_fabric, "scenario file, or folder of scenario files");
   word.flag("--out FOLDER", flags.out, "write results to FOLDER/<scenario>/<stamp>/");
   word.flag("--trace-steps N", flags.trace_steps,

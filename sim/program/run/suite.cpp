@@ -19,6 +19,7 @@
 #include "sim/program/run/start.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/world/check_list.hpp"
+#include "sim/world/remarks.hpp"
 #include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
@@ -158,15 +159,20 @@ void print_suite_summary(const Suite& suite, const ScenarioFiles& files,
                          const std::vector<SuiteResult>& results, const std::string& verdict) {
   Json counts{{"pass", 0}, {"violated", 0}, {"undecided", 0}, {"error", 0}};
   Json runs = Json::array();
+  Remarks remarks;
   for (const SuiteResult& result : results) {
+    if (result.summary.is_object()) remarks += Remarks::from_json(result.summary.at("remarks"));
     counts[result.verdict()] = counts.value(result.verdict(), 0) + 1;
     Json& run = runs.emplace_back(Json{{"file", result.file}, {"exit_code", result.code}});
     run.update(result.summary.is_object() ? result.summary
                                           : Json{{"verdict", "error"}, {"error", result.errors}});
   }
   if (suite.json) {
-    const Json summary{
-        {"verdict", verdict}, {"counts", counts}, {"runs", runs}, {"other_files", files.others}};
+    const Json summary{{"verdict", verdict},
+                       {"counts", counts},
+                       {"runs", runs},
+                       {"other_files", files.others},
+                       {"remarks", remarks.json()}};
     fmt::print("{}\n", json_text(summary));
     return;
   }

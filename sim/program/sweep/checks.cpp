@@ -1,34 +1,38 @@
 #include "sim/program/sweep/checks.hpp"
 
-#include <iterator>
-
+#include "sim/world/run_remarks.hpp"
 #include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
 
-SweepChecks& SweepChecks::operator+=(const SweepChecks& more) {
-  constexpr std::size_t most_warnings = 20;
-  list += more.list;
-  warnings.insert(more.warnings.begin(), more.warnings.end());
-  while (warnings.size() > most_warnings) warnings.erase(std::prev(warnings.end()));
-  samples.insert(more.samples.begin(), more.samples.end());
-  for (const auto& remark : more.remarks) {
-    if (remarks.size() < most_warnings) remarks.insert(remark);
+// Earlier releases kept texts and printed lines, without the number of runs.
+static Remarks uncounted_remarks(const Json& json) {
+  Remarks remarks;
+  for (const Json& text : json.value("warnings", Json::array()))
+    add_by_text(untyped_warning, text.get<std::string>(), remarks);
+  for (const char* key : {"notes", "remarks"}) {
+    for (const Json& line : json.value(key, Json::array())) {
+      if (!add_by_line(line.get<std::string>(), remarks))
+        add_by_text(untyped_note, line.get<std::string>(), remarks);
+    }
   }
+  return in_runs(remarks, 0);
+}
+
+SweepChecks& SweepChecks::operator+=(const SweepChecks& more) {
+  list += more.list;
+  samples.insert(more.samples.begin(), more.samples.end());
+  of_runs += more.of_runs;
   return *this;
 }
 
-Json SweepChecks::json() const {
-  Json members{{"checks", list.json()}, {"warnings", warnings}};
-  if (!remarks.empty()) members["remarks"] = remarks;
-  return members;
-}
+Json SweepChecks::json() const { return {{"checks", list.json()}, {"remarks", of_runs.json()}}; }
 
 SweepChecks SweepChecks::from_json(const Json& json) {
-  return {CheckList::from_json(json.value("checks", Json::array())),
-          json.value("warnings", std::set<std::string>()),
-          json.value("samples", std::map<std::uint64_t, std::string>()),
-          json.value("remarks", std::map<std::string, std::string>())};
+  const bool has_counts = json.contains("remarks") && json["remarks"].is_array();
+  return {.list = CheckList::from_json(json.value("checks", Json::array())),
+          .samples = json.value("samples", std::map<std::uint64_t, std::string>()),
+          .of_runs = has_counts ? Remarks::from_json(json["remarks"]) : uncounted_remarks(json)};
 }
 
 std::string SweepChecks::line() const {

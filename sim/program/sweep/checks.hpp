@@ -15,11 +15,10 @@ namespace lockstep::sim {
 
 struct SweepChecks {
   CheckList list = {};
-  std::set<std::string> warnings = {};  // a few of the distinct Outcome::protocol_warnings
+  std::set<std::string> warnings = {};  // unused; remains for programs that initialise it
   std::map<std::uint64_t, std::string> samples = {};  // the rows of samples.csv, by run
-  // Of runs on real nodes: one line for each kind of difference or warning, by its text without
-  // the numbers.
-  std::map<std::string, std::string> remarks = {};
+  std::map<std::string, std::string> remarks = {};    // unused, like `warnings`
+  Remarks of_runs = {};
 
   SweepChecks& operator+=(const SweepChecks& more);
   [[nodiscard]] Json json() const;         // without the samples

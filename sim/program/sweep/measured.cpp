@@ -12,7 +12,6 @@
 #include <cmath>
 #include <cstdlib>
 #include <cstring>
-#include <set>
 #include <sstream>
 
 #include "sim/base/process/programs.hpp"
@@ -26,12 +25,14 @@
 #include "sim/real/limits.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/world/evidence.hpp"
+#include "sim/world/run_remarks.hpp"
 
 namespace lockstep::sim {
 namespace fs = std::filesystem;
 namespace {
 
 constexpr int measured_poll_ms = 50;
+constexpr RemarkKind real_difference{"real_difference", Severity::note};
 
 std::vector<std::string> host_names(const std::vector<real::HostEntry>& entries) {
   std::vector<std::string> names;
@@ -114,12 +115,6 @@ Outcome outcome_in_summary(const Json& summary) {
   return outcome;
 }
 
-void add_remark(const std::string& line, std::uint64_t run, SweepChecks& checks) {
-  std::string kind = line;
-  const bool has_numbers = std::erase_if(kind, [](char c) { return c >= '0' && c <= '9'; }) > 0;
-  checks.remarks.emplace(kind, has_numbers ? fmt::format("{} (run {})", line, run) : line);
-}
-
 // The file of a single run calls it run 0.
 std::string renumbered_samples(const fs::path& file, std::uint64_t number) {
   std::istringstream lines(read_whole(file, "run the sweep again"));
@@ -198,12 +193,10 @@ MeasuredRun measure_run(const SweepSite& site, const Scenario& scenario, std::ui
   const fs::path results = summary.at("path").get<std::string>();
   const Json manifest = Json::parse(read_whole(results / "manifest.json", "run the sweep again"));
   run.checks.list = run.outcome.checks;
-  for (const Json& line : manifest.at("differences"))
-    add_remark("differs from the simulator: " + line.get<std::string>(), number, run.checks);
-  const auto of_checks = summary.at("check_warnings").get<std::set<std::string>>();
-  for (const std::string& line : run.outcome.reasons) {
-    if (line.starts_with("warning: ") && !of_checks.contains(line))
-      add_remark(line, number, run.checks);
+  run.checks.of_runs = Remarks::from_json(summary.at("remarks"));
+  for (const Json& line : manifest.at("differences")) {
+    add_by_text(real_difference, "differs from the simulator: " + line.get<std::string>(),
+                run.checks.of_runs);
   }
   if (sample_quota > 0) run.samples = renumbered_samples(results / samples_name, number);
   const fs::path kept = shards_folder.parent_path() / failed_runs_name / std::to_string(number);

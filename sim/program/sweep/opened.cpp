@@ -2,7 +2,10 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <fstream>
+#include <set>
+#include <tuple>
 
 #include "core/base/digest.hpp"
 #include "sim/program/common/version.hpp"
@@ -13,6 +16,7 @@
 #include "sim/program/results/tables/kept_scenario.hpp"
 #include "sim/program/sweep/measured.hpp"
 #include "sim/scenario/read_files.hpp"
+#include "sim/world/fabric/simgrid.hpp"
 
 namespace lockstep::sim {
 namespace fs = std::filesystem;
@@ -89,14 +93,36 @@ KeptSweep kept_in(const std::string& named) {
   return kept;
 }
 
+// Only SimGrid reads a platform file. Refuses once what every run of a point would refuse.
+void fit_fabric_to_platforms(const SweepFlags& flags, SweepWork& work) {
+  std::set<std::tuple<std::string, std::uint32_t>> tried;
+  for (const Scenario& point : work.at_point) {
+    if (point.network.platform.empty()) continue;
+    if (!simgrid_is_built()) {
+      throw ScenarioError(point.file, {}, "network.platform",
+                          "only SimGrid reads a platform file, and this build has no SimGrid; use "
+                          "network.regions instead");
+    }
+    if (work.fabric == FabricKind::loop && std::ranges::count(flags.given, "--fabric") > 0) {
+      throw ScenarioError(point.file, {}, "network.platform",
+                          "only SimGrid reads a platform file; use --fabric simgrid");
+    }
+    work.fabric = FabricKind::simgrid;
+#ifdef LOCKSTEP_HAS_SIMGRID
+    if (tried.emplace(point.network.platform, point.nodes).second) judge_platform(point);
+#endif
+  }
+}
+
 AskedSweep asked_first(const SweepFlags& flags) {
   SweepWork work(flags.scenario.load(), flags.scenario.kind());
   if (work.twins && flags.placement.on != "simulator")
     throw ScenarioError(work.scenario.file, {}, "sweep.twins",
                         "only the simulator supports it; leave out --on");
   work.measured = SweepSite::of(flags.placement, work.at_point);
+  if (!work.measured) fit_fabric_to_platforms(flags, work);
   ScenarioFlags recorded = flags.scenario;
-  if (work.measured) recorded.fabric.clear();
+  recorded.fabric = work.measured ? "" : name_of(work.fabric);
   return {std::move(work), recorded.repeating("sweep") + flags.placement.repeating(),
           flags.scenario.file};
 }

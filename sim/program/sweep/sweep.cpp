@@ -8,11 +8,13 @@
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/flag_order.hpp"
 #include "sim/program/common/terminal.hpp"
+#include "sim/program/common/unused_flags.hpp"
 #include "sim/program/common/whole_files.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/program/results/sweep/home.hpp"
 #include "sim/program/results/sweep/rows.hpp"
 #include "sim/program/sweep/engines.hpp"
+#include "sim/program/sweep/shard_remarks.hpp"
 #include "sim/program/sweep/twins_runs.hpp"
 #include "sim/program/sweep/verdict.hpp"
 #include "sim/program/sweep/whole.hpp"
@@ -52,6 +54,7 @@ int sweep_part(const SweepFlags& flags) {
       sweep.home / (whole ? fmt::format("runs.{}-of-{}.csv", place, of) : incomplete_table);
   const std::string runs = table_of(results.answers);
   write_table(path, runs);
+  if (whole) write_remarks_of_table(path, runs, checks);
   const auto& twins = sweep.work.twins;
   const std::string findings = twins ? twins->save_findings(runs, sweep.home) : "";
   if (!flags.quiet) fmt::print("{}", findings);
@@ -115,6 +118,10 @@ int sweep(SweepFlags& flags) {
                                            !has_extension(flags.scenario.file, ".json"))
     std::swap(*hosts, flags.scenario.file);
   refuse_contradictions(flags);
+  // These concern only this command, and not the sweep that it may resume.
+  Remarks notes;
+  if (flags.quiet) note_unused_flags(flags.given, {"--verbose"}, "with --quiet", notes);
+  for (const std::string& line : notes.lines()) fmt::print(stderr, "{}\n", line);
   if (flags.status) return sweep_status(flags);
   if (flags.shard.empty()) return sweep_whole(flags);
   if (flags.of_folder()) return sweep_one_shard(flags);

@@ -51,7 +51,8 @@ TwinsRuns::TwinsRuns(const Scenario& scenario, const std::vector<Scenario>& at_p
 Json TwinsRuns::scenario_of(std::uint64_t run) const {
   const SweepRun place = sweep_run(scenario_, run, scenarios());
   Json base = bases_[place.point];
-  base["seed"] = place.seed;
+  // An axis may have set the point's first seed.
+  base["seed"] = base.value("seed", scenario_.seed) + (place.seed - scenario_.seed);
   return twins_scenario(space_, std::move(base), space_.index_of(place.variant, scenario_.seed));
 }
 

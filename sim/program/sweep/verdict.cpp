@@ -10,7 +10,8 @@
 #include "sim/program/results/results.hpp"
 #include "sim/program/results/tables/csv_text.hpp"
 #include "sim/scenario/ignored_rules.hpp"
-#include "sim/world/unused_settings.hpp"
+#include "sim/world/idle_remarks.hpp"
+#include "sim/world/run_remarks.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -19,7 +20,7 @@ constexpr const char* steps_column = "judged_steps";
 constexpr const char* decisions_column = "judged_decisions";
 
 struct SweepTally {
-  std::uint64_t runs = 0, passed = 0, undecided = 0, incomplete_windows = 0;
+  std::uint64_t runs = 0, passed = 0, undecided = 0;
   std::map<std::uint64_t, CheckEvidence> by_point;
 };
 
@@ -43,8 +44,6 @@ SweepTally tally_runs(const std::string& runs, std::size_t points) {
   const std::size_t point = column("point"), verdict = column("verdict");
   const std::size_t steps = column(steps_column), decisions = column(decisions_column);
   const std::size_t operations = column("operations_ok");
-  const std::size_t window_ok = column("window_operations_ok");
-  const std::size_t window_not_ok = column("window_operations_not_ok");
   SweepTally tally;
   for (std::size_t i = 1; i < lines.size(); ++i) {
     const auto cells = csv_fields(lines[i]);
@@ -55,8 +54,6 @@ SweepTally tally_runs(const std::string& runs, std::size_t points) {
     ++tally.runs;
     if (cells[verdict] == name_of(RunVerdict::pass)) ++tally.passed;
     if (cells[verdict] == name_of(RunVerdict::undecided)) ++tally.undecided;
-    const auto ok = count_in_cell(cells, window_ok), not_ok = count_in_cell(cells, window_not_ok);
-    if (ok && not_ok && is_incomplete_window(*ok, *not_ok)) ++tally.incomplete_windows;
     if (const auto count = count_in_cell(cells, steps))
       tally.by_point[place] +=
           {*count, count_in_cell(cells, operations), count_in_cell(cells, decisions)};
@@ -95,12 +92,10 @@ SweepVerdict sweep_verdict(const SweepWork& work, const std::string& runs,
   SweepVerdict result;
   result.checks = checks;
   if (assertions.rows > 0) result.checks.list.judged("expect.sweep");
-  result.incomplete_windows = tally.incomplete_windows;
+  result.runs = tally.runs;
   for (const Scenario& point : work.at_point) {
     for (const std::string& rule : ignored_rules(point)) result.ignored.insert(rule);
-    for (const std::string& note : scenario_notes(point)) result.notes.insert(note);
   }
-  for (const auto& [kind, remark] : checks.remarks) result.notes.insert(remark);
   if (!tally.by_point.empty()) result.judged = total;
   if (!assertions.broken.empty() || tally.passed + tally.undecided < tally.runs) return result;
   if (result.judged) result.reason = gap_of_sweep(work, tally, total);
@@ -118,19 +113,11 @@ SweepVerdict sweep_verdict(const SweepWork& work, const std::string& runs,
 }
 
 void SweepVerdict::print(bool quiet) const {
-  for (const std::string& note : notes) fmt::print("{}\n", note);
   if (judged && !quiet) fmt::print("judged: {}\n", judged->text());
   if (!quiet) fmt::print("{}", checks.list.judged_line());
   // With --quiet, only the checks that no run judged are worth a line.
   for (const std::string& line : checks.list.warnings(!quiet)) fmt::print("{}\n", line);
-  for (const std::string& line : checks.warnings) fmt::print("warning: {}\n", line);
-  if (incomplete_windows > 0 && !quiet) {
-    fmt::print(
-        "warning: in {} of the runs, the measured window has no successful operation or over 1 % "
-        "of unsuccessful ones, which the latencies leave out; see window_operations_not_ok in "
-        "runs.csv\n",
-        incomplete_windows);
-  }
+  for (const std::string& line : checks.of_runs.lines(runs)) fmt::print("{}\n", line);
   if (!reason.empty()) fmt::print("undecided: {}\n", reason);
 }
 
@@ -139,9 +126,12 @@ Json SweepVerdict::json() const {
   members.update(checks.json());
   members["check_warnings"] = checks.list.warnings();
   if (!reason.empty()) members["reason"] = reason;
-  if (!notes.empty()) members["notes"] = notes;
+  members["warnings"] = texts_of(checks.of_runs, Severity::warning);
+  for (const std::string& text : texts_of(checks.of_runs, Severity::note))
+    members["notes"].push_back("note: " + text);
   if (!ignored.empty()) members["ignored"] = ignored;
-  if (incomplete_windows > 0) members["incomplete_windows"] = incomplete_windows;
+  if (const std::uint64_t count = runs_with(checks.of_runs, incomplete_window); count > 0)
+    members["incomplete_windows"] = count;
   return members;
 }
 

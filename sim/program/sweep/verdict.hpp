@@ -21,9 +21,8 @@ struct SweepVerdict {
   std::optional<CheckEvidence> judged = {};  // none for a table of an older version
   int exit_code = exit_violated;
   std::set<std::string> ignored = {};    // rules, at any point
-  std::uint64_t incomplete_windows = 0;  // runs that `run` would warn about
+  std::uint64_t runs = 0;
   SweepChecks checks = {};
-  std::set<std::string> notes = {};  // about the scenario, at any point
 
   void print(bool quiet) const;
   [[nodiscard]] Json json() const;

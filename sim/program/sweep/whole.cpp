@@ -20,6 +20,7 @@
 #include "sim/program/results/sweep/rows.hpp"
 #include "sim/program/results/tables/csv_text.hpp"
 #include "sim/program/sweep/engines.hpp"
+#include "sim/program/sweep/idle_axes.hpp"
 #include "sim/program/sweep/measured.hpp"
 #include "sim/program/sweep/overview.hpp"
 #include "sim/program/sweep/twins_runs.hpp"
@@ -151,6 +152,7 @@ int finish(const SweepFlags& flags, const OpenedSweep& sweep, std::uint64_t not_
   const std::string runs = shards.merged(), points = points_table(runs);
   const JudgedSweep judged = judge_sweep(sweep.work.scenario, runs);
   SweepChecks checks = checks_of(shards);
+  checks.of_runs += idle_axes_in(runs);
   std::string samples;
   for (const auto& [run, rows] : std::exchange(checks.samples, {})) samples += rows;
   if (!samples.empty()) write_whole(sweep.folder / samples_name, samples_header + samples);

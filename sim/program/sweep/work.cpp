@@ -18,6 +18,13 @@
 namespace lockstep::sim {
 namespace {
 
+// An axis may set the seed, with which the repetitions of its point then begin.
+SweepRun place_of_run(const SweepWork& work, std::uint64_t number) {
+  SweepRun run = sweep_run(work.scenario, number, work.twins ? work.twins->scenarios() : 1);
+  run.seed += work.at_point[run.point].seed - work.scenario.seed;
+  return run;
+}
+
 // All rows of a table have the same columns.
 void fit_columns(const SweepWork& work, Outcome& outcome) {
   if (work.mixed || work.measured) {
@@ -48,7 +55,7 @@ std::size_t sample_quota(const SweepWork& work, std::uint64_t number) {
 
 std::string answer_of_run(const SweepWork& work, std::uint64_t number, Outcome outcome,
                           SweepChecks checks, std::string samples) {
-  const SweepRun run = sweep_run(work.scenario, number, work.twins ? work.twins->scenarios() : 1);
+  const SweepRun run = place_of_run(work, number);
   if (!samples.empty()) checks.samples[number] = std::move(samples);
   fit_columns(work, outcome);
   add_evidence_columns(work, outcome);
@@ -103,7 +110,7 @@ Scenario scenario_of_run(const SweepWork& work, std::uint64_t number) {
     one.expect.strict = false;
     return one;
   }
-  const SweepRun run = sweep_run(work.scenario, number);
+  const SweepRun run = place_of_run(work, number);
   Scenario one = work.at_point[run.point];
   one.seed = run.seed;
   return one;
@@ -128,8 +135,7 @@ Jobs jobs_of(const SweepWork& work, std::vector<std::uint64_t> runs, unsigned pr
     RunOptions options;
     options.keep_history = quota > 0;
     Outcome outcome = execute(scenario, work.fabric, options);
-    const auto& warnings = outcome.protocol_warnings;
-    SweepChecks checks{outcome.checks, {warnings.begin(), warnings.end()}};
+    SweepChecks checks{.list = outcome.checks, .of_runs = outcome.remarks};
     std::string rows = quota > 0 ? sample_rows(scenario, outcome, number, quota) : "";
     return answer_of_run(work, number, std::move(outcome), std::move(checks), std::move(rows));
   };

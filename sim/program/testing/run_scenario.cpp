@@ -6,7 +6,6 @@
 #include "sim/program/results/recording.hpp"
 #include "sim/program/run/causal_chain.hpp"
 #include "sim/program/run/execute.hpp"
-#include "sim/program/run/idle_faults.hpp"
 #include "sim/program/testing/lockstep_testing.hpp"
 #include "sim/program/testing/test_program.hpp"
 #include "sim/scenario/parse.hpp"
@@ -24,8 +23,7 @@ std::string steps_before_violation(const sim::Scenario& scenario) {
 }
 
 RunResult result_of(const sim::Scenario& scenario) {
-  sim::Outcome outcome = sim::execute(scenario, sim::FabricKind::loop);
-  sim::note_idle_faults(scenario, outcome);
+  const sim::Outcome outcome = sim::execute(scenario, sim::FabricKind::loop);
   RunResult result;
   result.verdict = name_of(outcome.verdict);
   for (const sim::Violation& violation : outcome.violations)

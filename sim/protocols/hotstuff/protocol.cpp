@@ -133,9 +133,10 @@ void explain_stall(sim::Outcome& outcome) {
     is_explained = true;
   }
   if (is_explained) return;
-  outcome.reasons.push_back(concat("warning: nothing was committed in the last ",
-                                   static_cast<std::uint64_t>(late), " rounds, because ", cause,
-                                   "; ", remedy));
+  constexpr sim::RemarkKind short_rounds{"short_rounds"};
+  outcome.remarks.add(short_rounds,
+                      concat("nothing was committed in the last ", static_cast<std::uint64_t>(late),
+                             " rounds, because ", cause, "; ", remedy));
 }
 
 sim::Outcome run_replicas(const sim::Scenario& scenario, sim::Fabric& fabric,

@@ -11,6 +11,8 @@
 #include "sim/scenario/fault_limits.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/world/channels.hpp"
+#include "sim/world/idle_remarks.hpp"
+#include "sim/world/run_remarks.hpp"
 
 namespace lockstep::byzantine {
 namespace {
@@ -151,12 +153,17 @@ void ActiveAdversary::stepped(const StepSummary& step) {
 void ActiveAdversary::finish(sim::Outcome& outcome) const {
   if (has_spoken()) host_.faults.saw("lied");
   if (has_spoken() && !compositions_.empty() && !code_) outcome.composed = voice_.script();
-  for (const std::string& warning : warnings_) outcome.reasons.push_back("warning: " + warning);
-  if (!compositions_.empty() && !has_spoken())
-    outcome.reasons.emplace_back("warning: adversary.compose had no occasion to send a message");
+  for (const std::string& warning : warnings_)
+    sim::add_by_text(sim::idle_adversary, warning, outcome.remarks);
+  if (!compositions_.empty() && !has_spoken()) {
+    outcome.remarks.add(sim::idle_adversary, "adversary.compose had no occasion to send a message",
+                        "adversary.compose");
+  }
   if (unsent_ > 0 && !has_failed_) {
-    outcome.reasons.push_back(fmt::format(
-        "warning: the run ended before {} of adversary.sends; make them earlier", unsent_));
+    outcome.remarks.add(
+        sim::idle_adversary,
+        fmt::format("the run ended before {} of adversary.sends; make them earlier", unsent_),
+        "adversary.sends");
   }
 }
 

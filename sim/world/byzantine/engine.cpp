@@ -14,12 +14,15 @@
 #include "sim/world/byzantine/progress.hpp"
 #include "sim/world/channels.hpp"
 #include "sim/world/faults/copies.hpp"
+#include "sim/world/idle_remarks.hpp"
 #include "sim/world/purpose.hpp"
 
 namespace lockstep::byzantine {
 namespace {
 
 using sim::Treason;
+
+constexpr sim::RemarkKind exceeded_synchrony{"exceeded_synchrony"};
 
 // By Treason::Kind.
 constexpr const char* coverage_names[] = {"kept_silent", "lied",   "equivocated",
@@ -193,13 +196,14 @@ class RunEngine final : public Engine {
     for (const Treason::Kind kind : coalition_.done())
       host_.faults.saw(coverage_names[static_cast<std::size_t>(kind)]);
     for (const std::string& field : coalition_.misfits())
-      outcome.reasons.push_back(field + " was not changed: the new value does not fit its type");
+      outcome.remarks.add(sim::unfit_lie,
+                          field + " was not changed: the new value does not fit its type", field);
     if (adversary_) adversary_->finish(outcome);
     if (!reported_.empty() && exceeds_synchrony()) {
-      outcome.reasons.push_back(
-          "warning: the protocol is synchronous, but the scenario may delay "
-          "or lose its messages; set limits.max_delay to " +
-          to_text(declaration_.max_delay) + " to stay within its model");
+      outcome.remarks.add(exceeded_synchrony,
+                          "the protocol is synchronous, but the scenario may delay "
+                          "or lose its messages; set limits.max_delay to " +
+                              to_text(declaration_.max_delay) + " to stay within its model");
     }
   }
 

@@ -5,6 +5,7 @@
 #include "sim/scenario/fault_limits.hpp"
 #include "sim/world/channels.hpp"
 #include "sim/world/faults/copies.hpp"
+#include "sim/world/idle_remarks.hpp"
 
 namespace lockstep::byzantine {
 namespace {
@@ -124,7 +125,7 @@ void RoundFaults::finish(sim::Outcome& outcome) const {
   if (std::none_of(schedule_.rounds.begin(), schedule_.rounds.end(), needs_round)) return;
   // The nodes may finish before a later round, but they cannot skip the first one.
   if (saw_round_ && schedule_.find(declaration_.first_round) == nullptr) {
-    outcome.reasons.emplace_back("warning: the run reached no round that 'rounds' lists");
+    outcome.remarks.add(sim::unreached_rounds, "the run reached no round that 'rounds' lists");
     return;
   }
   if (outcome.verdict == sim::RunVerdict::pass) outcome.verdict = sim::RunVerdict::undecided;

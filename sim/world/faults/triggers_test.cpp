@@ -44,8 +44,10 @@ TEST_CASE("so often, so much later, within its window, or after the fault before
   CHECK(strikes_told(R"({"after": "5 ms", "crash": "it"},
                         {"when": "leader becomes down", "crash": "n1"})") ==
         "15 ms crashed n2; 15 ms crashed n1");
-  CHECK(outcome_of_story(after_campaign(R"({"when": "n1 commits 9", "heal": "all"})")).reasons ==
-        std::vector<std::string>{"faults[1] was never triggered: it waits until n1 commits 9"});
+  CHECK(
+      outcome_of_story(after_campaign(R"({"when": "n1 commits 9", "heal": "all"})"))
+          .remarks.lines() ==
+      std::vector<std::string>{"note: faults[1] was never triggered: it waits until n1 commits 9"});
 }
 
 TEST_CASE("votes are late and appends are not; leadership goes to whom it is told") {

@@ -12,6 +12,7 @@
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/evidence.hpp"
 #include "sim/world/faults/targets.hpp"
+#include "sim/world/idle_remarks.hpp"
 #include "sim/world/relapse.hpp"
 #include "sim/world/stalls.hpp"
 #include "sim/world/verdict.hpp"
@@ -158,7 +159,8 @@ void RunState::finish_outcome(Outcome& outcome) {
   judge_claims(expect.claims, load.history(), witnesses, now, violations, outcome);
   settle_verdict(expect, violations, witnesses, outcome);
   claims.doubt(now, outcome);
-  for (std::string& line : faults.triggers().unfired()) outcome.reasons.push_back(std::move(line));
+  for (const std::string& line : faults.triggers().unfired())
+    outcome.remarks.add(untriggered_fault, line, line.substr(0, line.find(' ')));
   outcome.digest = digest.value();
   outcome.steps = steps;
   outcome.client_steps = client_steps;

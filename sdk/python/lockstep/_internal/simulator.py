@@ -89,8 +89,22 @@ def call(word: str, scenario: Place, changes: Mapping[str, Any], *switches: str,
     return done.stdout
 
 
-def log_unjudged(summary: Mapping[str, Any]) -> None:
+def remark_lines(summary: Mapping[str, Any]) -> list[str]:
+    """The warnings and notes that the command prints, from the summary of a run, a sweep, a campaign or a search."""
+    lines: list[str] = [*summary.get("check_warnings", []), *summary.get("corpus", {}).get("warnings", [])]
+    if "remark_lines" in summary:  # a campaign condenses the remarks on its own faults
+        return lines + list(summary["remark_lines"])
+    remarks, runs = summary.get("remarks"), summary.get("runs", 1)
+    if not isinstance(remarks, list):  # a sweep of an earlier release
+        return lines + [f"warning: {text}" for text in summary.get("warnings", [])] + list(summary.get("notes", []))
+    for remark in sorted(remarks, key=lambda one: one["severity"] != "warning"):
+        share = f"in {remark['runs']} of {runs} runs, " if runs > 1 else ""
+        lines.append(f"{remark['severity']}: {share}{remark['text']}")
+    return lines + list(summary.get("caveats", []))
+
+
+def log_remarks(summary: Mapping[str, Any], prefix: str = "") -> None:
     """Logs the lines that the command prints. By default, Python writes them to stderr."""
     import logging
-    for line in summary.get("check_warnings", []) + summary.get("corpus", {}).get("warnings", []):
-        logging.getLogger("lockstep").warning("%s", line)
+    for line in remark_lines(summary):
+        logging.getLogger("lockstep").warning("%s%s", prefix, line)

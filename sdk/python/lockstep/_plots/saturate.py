@@ -22,7 +22,7 @@ from typing import Any
 
 import pandas as pd
 
-from . import bottleneck, intervals, output, plot, remarks, tables, units
+from . import bottleneck, intervals, output, plot, tables, units
 from .. import runs
 from .._internal import simulator
 from ..results import Sweep
@@ -334,12 +334,7 @@ def describe(peak: Peak, experiment: Experiment, end: End) -> str:
 
 def describe_checks(sweep: Sweep) -> list[str]:
     judged = ", ".join(check.name for check in sweep.checks if check.judged)
-    checks = [*([f"checked: {judged}"] if judged else []), *sweep.manifest.get("check_warnings", [])]
-    if isinstance(sweep.manifest.get("remarks"), list):
-        return [*checks, *remarks.lines_of([sweep])]
-    # The simulator of an older project has no list of remarks.
-    return [*sweep.manifest.get("notes", []), *checks,
-            *(f"warning: {line}" for line in sweep.manifest.get("warnings", []))]
+    return [*([f"checked: {judged}"] if judged else []), *simulator.remark_lines(sweep.manifest)]
 
 
 def open_folder(experiment: Experiment) -> SaturationFolder:

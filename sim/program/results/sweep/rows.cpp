@@ -101,7 +101,8 @@ SweepRun sweep_run(const Scenario& scenario, std::uint64_t number, std::uint64_t
 
 std::string runs_header(const Scenario& scenario, const Outcome& sample) {
   std::string header = "run,point";
-  for (const SweepAxis& axis : scenario.sweep.axes) header += "," + csv_field(axis.path);
+  for (const SweepAxis& axis : scenario.sweep.axes)
+    header += "," + csv_field(axis.path == "seed" ? "first_seed" : axis.path);
   header +=
       fmt::format(",seed,verdict,broke,{},{},digest", lower_bounds_column, checks_judged_column);
   for (const auto& [name, value] : sample.figures) header += "," + csv_field(name);

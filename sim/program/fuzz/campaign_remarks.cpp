@@ -1,0 +1,249 @@
+#include "sim/program/fuzz/campaign_remarks.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <functional>
+#include <utility>
+
+#include "core/text/one_line.hpp"
+#include "sim/hosted/administration/requests.hpp"
+#include "sim/hosted/declared_limits.hpp"
+#include "sim/hosted/fuzzing.hpp"
+#include "sim/program/fuzz/generation.hpp"
+#include "sim/scenario/protocol_description.hpp"
+#include "sim/scenario/read_files.hpp"
+#include "sim/world/idle_remarks.hpp"
+#include "sim/world/random_faults/draw_treason.hpp"
+#include "sim/world/registry.hpp"
+#include "sim/world/run_remarks.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+constexpr RemarkKind no_request_made{"no_request"};
+constexpr RemarkKind no_message_received{"no_message"};
+constexpr RemarkKind no_faulty_node{"no_faulty_node"};
+constexpr RemarkKind mostly_undecided{"mostly_undecided"};
+constexpr RemarkKind unfuzzed_request{"unfuzzed_request"};
+constexpr RemarkKind unused_limit{"unused_limit"};
+
+// What strict mode requires, by the kind of remark that says that it is missing.
+constexpr std::pair<RemarkKind, const char*> strict_requirements[] = {
+    {no_request_made, "a request in some run"},
+    {no_message_received, "a message between the nodes in some run"},
+    {no_faulty_node, "a traitor, a twin or an adversary in some run"},
+    {mostly_undecided, "a verdict in at least half of the runs"}};
+
+std::uint64_t runs_and_replays(const CampaignResult& result) {
+  return result.runs + result.replays;
+}
+
+// Null for servers and Maelstrom programs, whose steps a campaign does not see.
+const hosted::Description* description_of(const CampaignPlan& plan) {
+  const auto& definition = protocol_named(plan.protocol).format.definition;
+  return definition && plan.programs.empty() ? &definition->description() : nullptr;
+}
+
+bool lacks_requests(const CampaignPlan& plan, const CampaignResult& result) {
+  const hosted::Description* const description = description_of(plan);
+  if (description == nullptr || description->requests.empty() ||
+      result.never_seen.has_seen_any("requests") || result.judged.operations.value_or(0) > 0)
+    return false;
+  const auto is_request = [](const std::string& name) {
+    return name == hosted::membership || name == hosted::transfers || name == hosted::compaction;
+  };
+  const bool user_chooses_requests = (plan.base && !plan.kept) || plan.byzzfuzz ||
+                                     std::ranges::any_of(plan.strategies.without, is_request);
+  return result.messages == 0 || !user_chooses_requests;
+}
+
+// A single node, or a protocol that declares no message, rightly sends nothing.
+bool lacks_messages(const CampaignPlan& plan, const CampaignResult& result) {
+  if (!result.never_seen.has_seen_any(NeverSeen::several_nodes)) return false;
+  if (const hosted::Description* const description = description_of(plan))
+    return !description->messages.empty() && !result.never_seen.has_seen_any("messages");
+  return result.messages == 0 && result.judged.operations.value_or(0) == 0;
+}
+
+bool lacks_faulty_nodes(const CampaignPlan& plan, const CampaignResult& result) {
+  const Protocol& protocol = protocol_named(plan.protocol);
+  // The built-in protocols do not all have a Byzantine declaration.
+  const bool is_byzantine =
+      protocol.format.byzantine || (protocol.attacks && find_kind(*protocol.attacks, "twins"));
+  if (!is_byzantine || result.never_seen.has_seen_any(NeverSeen::faulty_nodes)) return false;
+  const FaultModel model = fault_model_of(plan);
+  const bool are_left_out = (model.excludes("traitor") || model.excludes("twins")) &&
+                            !model.allows("traitor") && !model.allows("twins");
+  return !are_left_out && !plan.ignores_traitors && !(plan.byzzfuzz && plan.byzzfuzz->changed == 0);
+}
+
+std::string remedy_for_faulty_nodes(const CampaignPlan& plan) {
+  const FaultModel model = fault_model_of(plan);
+  return fmt::format("{}, or pass --ignore {}",
+                     model.allows("traitor") || model.allows("twins")
+                         ? "allow enough nodes for one to be faulty, try more seeds"
+                         : "add 'traitor' and 'twins' to the faults in its fuzzer settings",
+                     faulty_nodes_name);
+}
+
+// What a campaign without findings has left untested.
+Remarks gaps_of(const CampaignPlan& plan, const CampaignResult& result) {
+  Remarks gaps;
+  if (result.findings > 0 || result.runs == 0) return gaps;
+  if (lacks_requests(plan, result)) {
+    gaps.add(no_request_made,
+             "no node got a request; check that the fuzzer can generate one, or try more seeds");
+  }
+  if (lacks_messages(plan, result)) {
+    gaps.add(no_message_received,
+             "no node received a message; check that a start, a timer or a request makes a node "
+             "send one");
+  }
+  if (lacks_faulty_nodes(plan, result)) {
+    gaps.add(no_faulty_node, "the Byzantine protocol met no traitor, twin or adversary; " +
+                                 remedy_for_faulty_nodes(plan));
+  }
+  gaps = in_runs(gaps, runs_and_replays(result));
+  if (result.undecided * 2 <= result.runs) return gaps;
+  Remarks undecided;
+  undecided.add(mostly_undecided,
+                "the verdict was undecided, so most of the campaign tested too little; remove the "
+                "cause that it gives for the first of these runs");
+  return gaps += in_runs(undecided, result.undecided);
+}
+
+void warn_of_unfuzzed_requests(const CampaignPlan& plan, Remarks& remarks) {
+  const hosted::Description* const description = description_of(plan);
+  if (description == nullptr || (plan.base && !plan.kept)) return;
+  for (const hosted::PayloadType& request : description->requests) {
+    const std::string* const argument = hosted::argument_without_values(request);
+    if (argument == nullptr) continue;
+    remarks.add(unfuzzed_request,
+                fmt::format("the request '{}' is not fuzzed; give its field '{}' a default or "
+                            "example values",
+                            request.name, *argument),
+                request.name);
+  }
+}
+
+// The limits of the protocol, the scenario file and --set.
+Json limits_of(const CampaignPlan& plan) {
+  const hosted::Description* const description = description_of(plan);
+  Json limits = description != nullptr ? hosted::declared_limits(*description) : Json();
+  if (plan.written.contains("limits")) limits.update(plan.written["limits"]);
+  Document fixed = Document::from_text(plan.protocol, "{}");
+  for (const auto& [path, value] : plan.settings.overrides) {
+    if (path.starts_with("limits")) fixed.set(path, value);
+  }
+  if (fixed.json().contains("limits")) limits.update(fixed.json()["limits"]);
+  return limits;
+}
+
+void warn_of_unused_limits(const CampaignPlan& plan, Remarks& remarks) {
+  static const std::vector<std::string_view> crashes{"crash", "kill", "torn", "wipe", "fail_sync"};
+  static const std::pair<const char*, std::vector<std::string_view>> limited_faults[] = {
+      {"max_drift", {"clock"}},      {"max_jump", {"clock"}}, {"max_skew", {"clock"}},
+      {"max_pause", {"pause"}},      {"max_down", crashes},   {"max_crashed", crashes},
+      {"recovery_time", {"restart"}}};
+  const Json limits = limits_of(plan);
+  const FaultModel model = fault_model_of(plan);
+  // The user knows about a fault that the key `fuzz` leaves out.
+  const auto is_declared = [&](std::string_view kind) {
+    return model.allows(kind) || model.excludes(kind);
+  };
+  for (const auto& [limit, faults] : limited_faults) {
+    if (!limits.contains(limit) || std::ranges::any_of(faults, is_declared)) continue;
+    // A limit of zero agrees with the absence of the fault.
+    if (limits[limit].is_string() &&
+        std::strtod(limits[limit].get<std::string>().c_str(), nullptr) == 0)
+      continue;
+    remarks.add(unused_limit,
+                fmt::format("the limit {} has no effect, because the campaign's faults lack '{}'; "
+                            "add that fault, or leave the limit out",
+                            limit, faults.front()),
+                limit);
+  }
+}
+
+bool is_fixed_by_user(const CampaignPlan& plan, const std::string& key) {
+  return plan.written.contains(pointer_to(key)) ||
+         std::ranges::any_of(plan.settings.overrides, [&](const auto& one) {
+           return one.first.starts_with(key) || key.starts_with(one.first + ".");
+         });
+}
+
+// "recovery (230), linearizability (12) and 4 more", with the numbers of runs.
+std::string partly_judged_checks(const CheckList& checks) {
+  constexpr std::size_t most_named = 3;
+  std::vector<std::pair<std::uint64_t, std::string>> partly;
+  for (const auto& [name, entry] : checks.entries()) {
+    if (entry.judged > 0 && entry.not_judged > 0 && !entry.waived)
+      partly.emplace_back(entry.not_judged, text::one_line(name));
+  }
+  std::ranges::stable_sort(partly, std::greater(), [](const auto& one) { return one.first; });
+  std::vector<std::string> named;
+  for (std::size_t i = 0; i < std::min(most_named, partly.size()); ++i)
+    named.push_back(fmt::format("{} ({})", partly[i].second, partly[i].first));
+  const std::size_t more = partly.size() - named.size();
+  return fmt::format("{}{}", fmt::join(named, ", "),
+                     more > 0 ? fmt::format(" and {} more", more) : "");
+}
+
+}  // namespace
+
+Remarks remarks_of(const CampaignPlan& plan, const CampaignResult& result) {
+  Remarks of_plan = plan.remarks;
+  warn_of_unfuzzed_requests(plan, of_plan);
+  warn_of_unused_limits(plan, of_plan);
+  Remarks all = result.remarks;
+  all += in_runs(of_plan, runs_and_replays(result));
+  return all += gaps_of(plan, result);
+}
+
+Remarks remarks_for_user(const CampaignPlan& plan, const CampaignResult& result) {
+  Json kept = Json::array();
+  for (const Json& remark : remarks_of(plan, result).json()) {
+    const auto kind = remark.at("kind").get<std::string>();
+    if (concerns_idle_fault(kind)) continue;
+    // A fixed key that some of the generated scenarios use has an effect.
+    if (kind == unused_key.name &&
+        (remark.at("runs").get<std::uint64_t>() < result.runs ||
+         !is_fixed_by_user(plan, remark.at("subject").get<std::string>())))
+      continue;
+    kept.push_back(remark);
+  }
+  return Remarks::from_json(kept);
+}
+
+std::vector<std::string> remark_lines(const CampaignPlan& plan, const CampaignResult& result,
+                                      bool verbose) {
+  const Remarks all = remarks_of(plan, result);
+  if (verbose) return all.lines(runs_and_replays(result));
+  const Remarks shown = remarks_for_user(plan, result);
+  std::vector<std::string> lines = shown.lines(runs_and_replays(result));
+  if (result.findings > 0) return lines;
+  std::vector<std::string> clauses;
+  // A campaign of programs prints a warning for each of these checks.
+  if (const std::string names = partly_judged_checks(result.checks);
+      !names.empty() && plan.programs.empty())
+    clauses.push_back("did not check " + names);
+  if (shown != all) clauses.emplace_back("had generated faults or settings without effect");
+  if (!clauses.empty())
+    lines.push_back(fmt::format("note: some runs {}; see --verbose", fmt::join(clauses, ", or ")));
+  return lines;
+}
+
+std::string objection_to_idle_campaign(const CampaignPlan& plan, const CampaignResult& result) {
+  const Remarks gaps = gaps_of(plan, result);
+  std::vector<std::string> missing;
+  for (const auto& [kind, requirement] : strict_requirements) {
+    if (gaps.contains(kind)) missing.emplace_back(requirement);
+  }
+  return missing.empty() ? ""
+                         : fmt::format("strict mode requires {}", fmt::join(missing, ", and "));
+}
+
+}  // namespace lockstep::sim
