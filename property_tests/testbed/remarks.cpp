@@ -85,7 +85,8 @@ void demand_remarks_in_suites_and_sweeps(const Project& project) {
                       {"sweep", "scenario.json", "--set=sweep.repeat=2", "--jobs=1", flag});
   };
   const std::string whole = sweep("--shards=2");
-  const std::filesystem::path home = folder / "results/sweeps/scenario";
+  const std::filesystem::path home =
+      *std::filesystem::directory_iterator(folder / "results/sweeps");
   demand_remarks_of(run, "sweep", read_json(home / "latest/manifest.json"), whole);
 
   const std::string shard = sweep("--shard=1/2");
@@ -153,7 +154,8 @@ TEST_CASE("remarks: a campaign warns of whatever one of its runs warns of") {
 TEST_CASE("remarks: no command drops the remarks of a built-in protocol") {
   const Json schema = read_json("scenarios/scenario.schema.json");
   const Json& idle_faults = table("options").at("idle_faults");
-  std::size_t tried = 0;
+  const std::string help = run_tool({program_path(), "fuzz", "--help"}).out;
+  std::size_t tried = 0, fuzzed = 0;
   for (const Json& name : schema.at("properties").at("protocol").at("anyOf").at(0).at("enum")) {
     CAPTURE(name.dump());
     Project::transcript.clear();
@@ -163,9 +165,12 @@ TEST_CASE("remarks: no command drops the remarks of a built-in protocol") {
                 {"protocol", name},     {"nodes", 4},
                 {"duration", "400 ms"}, {"faults", idle_faults.at(tried++ % idle_faults.size())}};
     CHECK_NOTHROW(demand_remarks_in_suites_and_sweeps(project));
+    // The help lists the protocols that have a generator.
+    if (!std::regex_search(help, std::regex("\\b" + name.get<std::string>() + "\\b"))) continue;
+    ++fuzzed;
     CHECK_NOTHROW(demand_remarks_in_campaign(project, name.get<std::string>(), "1..2"));
   }
-  CHECK(tried >= 10);
+  CHECK(fuzzed >= 10);
 }
 
 }  // namespace

@@ -92,26 +92,26 @@ class Sweeps(Project):
         return self.lockstep("sweep", "s.json", "--jobs", "1", "--out", "out", *flags, code=code)
 
     def rows(self) -> list[dict[str, str]]:
-        return list(csv.DictReader((self.folder / "out/s/latest/runs.csv").read_text().splitlines()))
+        return list(csv.DictReader((self.folder / "out/raft-s/latest/runs.csv").read_text().splitlines()))
 
     def test_each_remark_appears_once_with_its_count(self) -> None:
         line = "note: in 4 of 4 runs, faults[0] (crash) had no effect"
         self.assertEqual(self.sweep(faults=LATE_CRASH, sweep={"nodes": [3, 5], "repeat": 2}).count(line), 1)
-        self.assertIn(line, self.lockstep("sweep", "out/s/latest", "--status"))
-        path = self.folder / "out/s/latest/manifest.json"
+        self.assertIn(line, self.lockstep("sweep", "out/raft-s/latest", "--status"))
+        path = self.folder / "out/raft-s/latest/manifest.json"
         manifest = json.loads(path.read_text())
         self.assertEqual((manifest["runs"], manifest["remarks"][0]["runs"], len(manifest["notes"])), (4, 4, 1))
 
         del manifest["remarks"]  # as in a sweep of an earlier release
         path.write_text(json.dumps(manifest | {"warnings": ["it is odd"]}))
-        self.assertRegex(self.lockstep("sweep", "out/s/latest", "--status"), r"\nwarning: it is odd\nnote: faults\[0\]")
+        self.assertRegex(self.lockstep("sweep", "out/raft-s/latest", "--status"), r"\nwarning: it is odd\nnote: faults\[0\]")
 
     def test_merge_adds_up_the_shards_and_accepts_bare_tables(self) -> None:
         for shard in ("1/2", "2/2"):
             self.sweep("--shard", shard, faults=LATE_CRASH, sweep={"repeat": 3})
-        merge = ("merge", "--out", "all", "out/s/runs.1-of-2.csv", "out/s/runs.2-of-2.csv")
+        merge = ("merge", "--out", "all", "out/raft-s/runs.1-of-2.csv", "out/raft-s/runs.2-of-2.csv")
         self.assertIn("note: in 3 of 3 runs, faults[0] (crash)", self.lockstep(*merge))
-        (self.folder / "out/s/runs.2-of-2.remarks.json").unlink()
+        (self.folder / "out/raft-s/runs.2-of-2.remarks.json").unlink()
         self.assertRegex(self.lockstep(*merge), r"in 2 of 3 runs, faults\[0\].*\n.*in 1 of 3 runs, the warnings are unknown")
 
     def test_an_axis_without_effect(self) -> None:

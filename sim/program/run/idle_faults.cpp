@@ -19,7 +19,8 @@ namespace {
 
 struct SignOfEffect {
   std::string_view kind;
-  const char *condition, *otherwise;
+  const char* condition;
+  const char* otherwise;  // why the fault had no effect; null if a single run cannot tell
 };
 
 constexpr const char* without_messages = "it met no message";
@@ -34,7 +35,7 @@ constexpr SignOfEffect signs_of_faults[] = {
     {"flip", "bit_flipped", "the disk had no record"},
     {"misdirect", "misdirected", without_writes},
     {"stall_disk", "disk_stalled", without_writes},
-    {"full_disk", "disk_full", without_writes},
+    {"full_disk", "disk_full", nullptr},  // a node that learns of it may stop writing
     {"crash", "crashed", "it met no running node"},
     {"pause", "paused", "it met no running node"},
     {"twins", "twins", "it started no second copy"}};
