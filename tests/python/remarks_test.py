@@ -78,7 +78,8 @@ class Runs(Project):
 
     def test_keys_and_flags_without_effect(self) -> None:
         for shape, expected in (("ring", {("unused_key", "config.topology.degree")}), ("tree", set())):
-            self.assertEqual(self.remarks(protocol="flood", config={"topology": {"shape": shape, "degree": 2}}), expected)
+            config = {"topology": {"shape": shape, "degree": 2}}
+            self.assertEqual(self.remarks(protocol="flood", config=config), expected)
         for clients, expected in ((0, {("unused_key", "workload")}), (1, set())):
             self.assertEqual(self.remarks(workload={"clients": clients, "think": "50 ms"}), expected)
         self.assertEqual(self.remarks(network={"reorder_by": "3 ms"}), {("unused_key", "network.reorder_by")})
@@ -104,7 +105,8 @@ class Sweeps(Project):
 
         del manifest["remarks"]  # as in a sweep of an earlier release
         path.write_text(json.dumps(manifest | {"warnings": ["it is odd"]}))
-        self.assertRegex(self.lockstep("sweep", "out/raft-s/latest", "--status"), r"\nwarning: it is odd\nnote: faults\[0\]")
+        self.assertRegex(self.lockstep("sweep", "out/raft-s/latest", "--status"),
+                         r"\nwarning: it is odd\nnote: faults\[0\]")
 
     def test_merge_adds_up_the_shards_and_accepts_bare_tables(self) -> None:
         for shard in ("1/2", "2/2"):
@@ -112,7 +114,8 @@ class Sweeps(Project):
         merge = ("merge", "--out", "all", "out/raft-s/runs.1-of-2.csv", "out/raft-s/runs.2-of-2.csv")
         self.assertIn("note: in 3 of 3 runs, faults[0] (crash)", self.lockstep(*merge))
         (self.folder / "out/raft-s/runs.2-of-2.remarks.json").unlink()
-        self.assertRegex(self.lockstep(*merge), r"in 2 of 3 runs, faults\[0\].*\n.*in 1 of 3 runs, the warnings are unknown")
+        self.assertRegex(self.lockstep(*merge),
+                         r"in 2 of 3 runs, faults\[0\].*\n.*in 1 of 3 runs, the warnings are unknown")
 
     def test_an_axis_without_effect(self) -> None:
         output = self.sweep(sweep={"nodes": [3, 5], "network.bulk_from": ["1 MB", "2 MB"]})
