@@ -43,6 +43,8 @@ class FrozenMachine {
   // As after(), but without a copy. Only for the test that copies behave like their originals.
   virtual void advance(Instant now, std::string_view event,
                        std::vector<EncodedEffect>& effects) = 0;
+  // As in core/base/machine.hpp.
+  [[nodiscard]] virtual RecordSeq released() const { return {}; }
 };
 
 // A protocol's invariants. The machines that a checker is shown must outlive it and its copies.
@@ -83,7 +85,8 @@ struct NodeSnapshot {
   std::uint32_t wiped = 0;
   std::vector<EncodedEffect> timers, durable, unsynced;
   RecordSeq issued;
-  bool damaged = false;  // the node cannot start from its disk
+  bool damaged = false;       // the node cannot start from its disk
+  std::size_t deletable = 0;  // of the first durable records, which the node has released
 };
 
 struct PendingEvent {

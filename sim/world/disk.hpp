@@ -114,12 +114,26 @@ class NodeDisk {
   [[nodiscard]] typename RecordLog<Record>::Recovered recover() {
     auto found = log_.recover();
     found_ = freed_ + found.records.size();
-    const auto gone = std::min(found_, released_ / segment * segment);
-    gone_ = gone;
-    found.records.erase(found.records.begin(),
-                        found.records.begin() + static_cast<std::ptrdiff_t>(gone - freed_));
-    return found;
+    gone_ = std::min(found_, std::max(gone_, released_ / segment * segment));
+    return without_gone(std::move(found));
   }
+  // The same, but any prefix of the released records may be gone. Half of the starts find none of
+  // them. A record that one start has lacked never comes back.
+  [[nodiscard]] typename RecordLog<Record>::Recovered recover(Random random) {
+    auto found = log_.recover();
+    found_ = freed_ + found.records.size();
+    released_ = std::min(released_, found_);
+    gone_ = std::min(found_, std::max(gone_, freed_));
+    const std::uint64_t eighth = random.below(8);
+    if (eighth < 4) {
+      gone_ = released_;
+    } else if (eighth < 7) {
+      gone_ += random.below(released_ - gone_ + 1);
+    }
+    return without_gone(std::move(found));
+  }
+  // The released records that the last start found, or that were written since.
+  [[nodiscard]] std::size_t deletable() const { return released_ - std::min(released_, gone_); }
   // Records below this one, of this incarnation, and all of earlier ones are needed no more; 0:
   // nothing is released.
   void release(RecordSeq below) {
@@ -141,6 +155,11 @@ class NodeDisk {
   DiskFaults faults;
 
  private:
+  [[nodiscard]] auto without_gone(typename RecordLog<Record>::Recovered found) const {
+    found.records.erase(found.records.begin(),
+                        found.records.begin() + static_cast<std::ptrdiff_t>(gone_ - freed_));
+    return found;
+  }
   std::size_t end_sync(RecordSeq upto) {
     const std::size_t count = upto.value() - down_.value();
     down_ = upto;

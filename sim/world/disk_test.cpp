@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <deque>
+#include <set>
 
 #include "core/base/random.hpp"
 
@@ -47,6 +48,21 @@ TEST_CASE("freeing released records bounds a disk and changes nothing that a sta
     REQUIRE(freeing.recover().records == keeping.recover().records);
   }
   CHECK(freeing.bytes().size() * 20 < keeping.bytes().size());
+}
+
+TEST_CASE("a start may lack any prefix of the released records, which then stays deleted") {
+  std::set<Records> found;
+  for (std::uint64_t seed = 0; seed < 200; ++seed) {
+    IntDisk disk = written({{1, 2, 3}, {4, 5}});
+    disk.release(RecordSeq(4));
+    (void)disk.crash();
+    const Records first = disk.recover(Random(seed)).records;
+    found.insert(first);
+    CHECK(disk.deletable() == first.size() - 2);
+    (void)disk.crash();
+    CHECK(disk.recover(Random(seed + 1)).records.size() <= first.size());
+  }
+  CHECK(found == std::set<Records>{{1, 2, 3, 4, 5}, {2, 3, 4, 5}, {3, 4, 5}, {4, 5}});
 }
 
 TEST_CASE("freeing released records does not hide damage") {

@@ -20,7 +20,8 @@ enum class Purpose : std::uint64_t {
   topology,
   files,
   rosters,
-  ties
+  ties,
+  deletions
 };
 
 }  // namespace lockstep::sim

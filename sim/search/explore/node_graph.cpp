@@ -1,6 +1,7 @@
 #include "sim/search/explore/node_graph.hpp"
 
 #include <algorithm>
+#include <span>
 
 #include "core/base/random.hpp"
 #include "core/text/to_text.hpp"
@@ -26,10 +27,23 @@ void shut_down(NodeState& state, bool wipes) {
   state.deadlines.reset();
   state.writes.clear();
   state.synced = 0;
+  if (wipes) state.durable.clear();
+  state.deletable = std::min<std::uint64_t>(state.deletable, state.durable.size());
   if (!wipes) return;
-  state.durable.clear();
   state.can_start = true;
   ++state.wiped;
+}
+
+// The machine counts its records from its start, and `durable` also holds earlier ones.
+void note_released(NodeState& state) {
+  const std::uint64_t below = state.machine->released().value();
+  if (below == 0 || state.durable.size() + below <= state.synced) return;
+  state.deletable = std::max(state.deletable, state.durable.size() + below - 1 - state.synced);
+}
+
+void delete_oldest(NodeState& state, std::uint32_t count) {
+  state.durable.erase(state.durable.begin(), state.durable.begin() + count);
+  state.deletable -= count;
 }
 
 std::uint64_t guard_bit(std::ptrdiff_t index) { return index < 64 ? std::uint64_t{1} << index : 0; }
@@ -38,7 +52,11 @@ std::string action_text(const Input& input, const TracedStep& event) {
   switch (input.kind) {
     case Input::Kind::timer: return "fired " + event.name;
     case Input::Kind::wipe: return "crashed and lost its disk";
-    case Input::Kind::restart: return "restarted";
+    case Input::Kind::restart:
+      return input.deleted == 0 ? "restarted"
+             : input.deleted == 1
+                 ? "restarted without its oldest record"
+                 : "restarted without its " + to_text(input.deleted) + " oldest records";
     case Input::Kind::crash:
       return input.writes == 0 ? "crashed" : "crashed after pending write " + to_text(input.writes);
     default: return event.text;
@@ -79,8 +97,8 @@ std::optional<Violation> failure_of(const std::function<void()>& call) {
 }
 
 Id NodeGraph::add(Input input) {
-  const Id id =
-      input_keys_.number(state_key(input.kind, input.node, input.from, input.writes, input.event));
+  const Id id = input_keys_.number(
+      state_key(input.kind, input.node, input.from, input.writes, input.deleted, input.event));
   if (id == inputs_.size()) describe(inputs_.add() = std::move(input));
   return id;
 }
@@ -101,7 +119,7 @@ Id NodeGraph::add(NodeState state) {
   if (state.machine) state.machine->describe(shown);
   std::string key = state_key(state.node, state.machine != nullptr, shown.state, state.clock,
                               state.incarnation, state.wiped, state.can_start, state.firings,
-                              state.durable, state.writes, state.synced);
+                              state.durable, state.writes, state.synced, state.deletable);
   for (const auto& [name, timer] : state.timers) append_key(key, timer.input, timer.at);
   if (state.deadlines) state.deadlines->append_to(key);
   std::vector<Id>& similar = similar_states_[std::move(key)];
@@ -133,7 +151,10 @@ void NodeGraph::add_choices(NodeState& state) {
     state.timer_choices.push_back({timer.input, limit > 0, fired < limit});
   }
   state.wipe = add(Input{Kind::wipe, state.node});
-  state.restart = add(Input{Kind::restart, state.node});
+  state.restarts = {add(Input{Kind::restart, state.node})};
+  for (std::uint32_t count = 1; !state.machine && count <= state.deletable; ++count)
+    state.restarts.push_back(
+        add(Input{.kind = Kind::restart, .node = state.node, .deleted = count}));
   state.crashes = {add(Input{Kind::crash, state.node})};
   state.syncs.clear();
   for (std::uint32_t writes = 1; writes <= state.writes.size(); ++writes) {
@@ -168,6 +189,8 @@ Id NodeGraph::add_initial(std::uint32_t node) {
   state.synced = snapshot.issued.value() - snapshot.unsynced.size();
   for (const EncodedEffect& record : snapshot.durable)
     state.durable.push_back(records_.number(record.bytes));
+  state.deletable = snapshot.deletable;
+  if (!state.machine) shut_down(state, false);
   StepResult unused;
   perform(snapshot.timers, state, unused);
   update_deadlines(state, std::nullopt, snapshot.timers, unused);
@@ -248,7 +271,9 @@ void NodeGraph::compute(Step& step, std::shared_ptr<FrozenMachine>& machine) {
   } else {
     prepare(state, step.input);
     step.clock = state.clock;
-    const std::string event = input.kind == Kind::restart ? started_event_of(state) : input.event;
+    const std::string event =
+        input.kind == Kind::restart ? started_event_of(state, input) : input.event;
+    delete_oldest(state, input.deleted);
     if (machine) {
       machine->advance(state.clock, event, effects);
     } else {
@@ -257,6 +282,7 @@ void NodeGraph::compute(Step& step, std::shared_ptr<FrozenMachine>& machine) {
     step.machine = state.machine = machine;
     if (input.kind == Kind::request) append_key(step.outputs, event);
     perform(effects, state, step);
+    note_released(state);
     update_deadlines(state, input.kind == Kind::timer ? std::optional(step.input) : std::nullopt,
                      effects, step);
   }
@@ -328,9 +354,10 @@ void NodeGraph::update_deadlines(NodeState& state, std::optional<Id> fired,
   state.deadlines = std::make_shared<const Deadlines>(std::move(deadlines));
 }
 
-std::string NodeGraph::started_event_of(const NodeState& state) const {
+std::string NodeGraph::started_event_of(const NodeState& state, const Input& restart) const {
   std::vector<std::string> records;
-  for (const Id record : state.durable) records.push_back(records_[record]);
+  for (const Id record : std::span(state.durable).subspan(restart.deleted))
+    records.push_back(records_[record]);
   return started_event(records);
 }
 

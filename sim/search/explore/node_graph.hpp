@@ -24,7 +24,8 @@ struct Input {
   std::string event = {};                // empty for a crash, wipe or restart
   std::string name = {};                 // of the message, request or timer
   std::string text = {};                 // as in a schedule
-  std::uint64_t guard = 0;  // with `only_to`: its bit in NodeState::guards_met, if it has one
+  std::uint64_t guard = 0;    // with `only_to`: its bit in NodeState::guards_met, if it has one
+  std::uint32_t deleted = 0;  // restart: how many of the oldest records are gone
 
   [[nodiscard]] std::uint64_t link() const { return pair_key(node, from); }
 };
@@ -43,7 +44,8 @@ struct NodeState {
   // Derived from the members below.
   std::vector<TimerChoice> timer_choices;
   std::vector<Id> syncs, crashes;  // inputs, by the number of writes that become durable
-  Id wipe = 0, restart = 0;
+  std::vector<Id> restarts;        // inputs, by the number of deleted records
+  Id wipe = 0;
   std::string role;
   std::uint64_t term = 0, commit = 0;
 
@@ -58,6 +60,7 @@ struct NodeState {
   std::vector<Id> durable;                       // records
   std::vector<Id> writes;                        // records that are not durable yet
   std::uint64_t synced = 0;                      // records of this incarnation
+  std::uint64_t deletable = 0;  // the oldest records, which the machine has released
 
   std::uint64_t guards_met = 0;  // derived: whether it plays each of the first roles in `only_to`
   // With `ordered_timers`, for the timers that the bounds let fire. `timer_choices` then leaves
@@ -135,7 +138,7 @@ class NodeGraph {
   [[nodiscard]] bool compares_machines() const { return compares_machines_; }
   [[nodiscard]] hosted::RandomUse random_use() const { return random_use_; }
 
-  [[nodiscard]] std::string started_event_of(const NodeState& state) const;
+  [[nodiscard]] std::string started_event_of(const NodeState& state, const Input& restart) const;
 
  private:
   void describe(Input& input) const;

@@ -29,8 +29,9 @@ StartedMachine start_again(const Model& model, DirectedWorld& world, const NodeS
   std::vector<EncodedEffect> effects;
   const auto failure = failure_of([&] {
     run_inspected(model.scenario, display_name(node) + " started", [&] {
-      started.machine = world.make(node, seed, state.wiped)
-                            ->after(state.clock, model.nodes.started_event_of(state), effects);
+      started.machine =
+          world.make(node, seed, state.wiped)
+              ->after(state.clock, model.nodes.started_event_of(state, Input{}), effects);
     });
   });
   if (failure) started.effects = failure->rule;

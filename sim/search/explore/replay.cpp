@@ -113,7 +113,8 @@ class ScheduledNodes final : private RealNodes {
   }
 
   std::optional<std::string> start(std::uint32_t, std::uint64_t) override {
-    return model_.nodes.started_event_of(model_.nodes.state(step_->before));
+    return model_.nodes.started_event_of(model_.nodes.state(step_->before),
+                                         model_.nodes.input(step_->input));
   }
   bool crash(std::uint32_t) override {
     return model_.nodes.input(step_->input).writes <

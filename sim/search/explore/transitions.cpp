@@ -245,8 +245,9 @@ void Transitions::add_request_moves(const State& state, std::vector<Move>& moves
 void Transitions::add_node_moves(const State& state, const NodeState& node, bool quiet) {
   const auto add = [&](Id input) { moves_.push_back({Move::Kind::local, input}); };
   if (!node.machine) {
-    if (node.can_start && allows(Cuts::restarts, state.used[State::restarts] < plan_.restarts))
-      add(node.restart);
+    if (node.can_start && allows(Cuts::restarts, state.used[State::restarts] < plan_.restarts)) {
+      for (const Id restart : node.restarts) add(restart);
+    }
     return;
   }
   for (const Id sync : node.syncs) add(sync);

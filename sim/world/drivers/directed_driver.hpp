@@ -55,6 +55,12 @@ class DirectedDriver final : public DirectedWorld {
     const auto durable = env_.read_disk(n);
     into.damaged = !durable;
     if (!durable) return;
+    if constexpr (provides::released<P> && !provides::disk_contents<P>) {
+      auto disk = node.disk;
+      (void)disk.crash();
+      (void)disk.recover();
+      into.deletable = disk.deletable();
+    }
     for (const auto& record : *durable)
       EncodedMachineOf<P>::add(Kind::persist, record, into.durable);
   }

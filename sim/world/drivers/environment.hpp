@@ -17,6 +17,7 @@
 #include "core/base/visit.hpp"
 #include "sim/world/connections.hpp"
 #include "sim/world/console.hpp"
+#include "sim/world/deletions.hpp"
 #include "sim/world/drivers/event_queue.hpp"
 #include "sim/world/drivers/message_router.hpp"
 #include "sim/world/drivers/node_timers.hpp"
@@ -279,7 +280,10 @@ class Environment final : public FaultableSimulation, public Console<typename P:
     Node& node = step.nodes[n];
     if (node.machine) return;
     if (run.faults.interrupts_start(n)) return;
-    auto found = node.disk.recover();
+    auto found = deletes_whole_segments(run.scenario)
+                     ? node.disk.recover()
+                     : node.disk.recover(Random(
+                           run.seed_for(Purpose::deletions, n + 1, node.incarnation.value())));
     if constexpr (provides::flaw_in<P>) {
       // A flaw on an undamaged disk is a bug, which the state machine must report.
       if (found.flaw.empty() && (run.faults.is(n, condition::altered_disk) || found.torn_tail))

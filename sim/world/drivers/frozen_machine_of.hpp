@@ -64,6 +64,10 @@ struct FrozenMachineOf final : FrozenMachine {
     set_role(step, protocol->role(machine));
     step.state = protocol->state_text(machine);
   }
+  RecordSeq released() const override {
+    if constexpr (provides::released<P> && !provides::disk_contents<P>) return machine.released();
+    return {};
+  }
   void add_notices([[maybe_unused]] const byzantine::Engine& engine,
                    [[maybe_unused]] std::vector<hosted::Payload>& notices) const override {
     if constexpr (provides::byzantine<P>) {
