@@ -12,27 +12,10 @@
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/world/random_faults/owed.hpp"
 #include "sim/world/registry.hpp"
+#include "sim/world/unanswered.hpp"
 
 namespace lockstep::sim {
 namespace {
-
-bool has_succeeded(const HistoryOperation& operation) {
-  return operation.outcome == HistoryOperation::Outcome::ok;
-}
-
-bool is_still_open(const HistoryOperation& operation) {
-  return operation.outcome == HistoryOperation::Outcome::unknown && operation.reason.empty();
-}
-
-// The scenario asserts the answer, or no server would ever accept the request.
-bool may_fail(const Scenario& scenario, const HistoryOperation& operation) {
-  if (has_succeeded(operation)) return false;
-  const auto is_about_it = [&](const AnswerClaim& claim) {
-    return claim.client == operation.client && claim.at == operation.invoked;
-  };
-  return operation.reason == "rejected" ||
-         std::ranges::any_of(scenario.expect.claims.answers, is_about_it);
-}
 
 // The time between two successes, and the operations that were open in it.
 struct SuccessGap {
@@ -172,11 +155,13 @@ void judge_stalls(const Scenario& scenario, const std::vector<HistoryOperation>&
                   Outcome& outcome) {
   const auto& bound = scenario.expect.recovers_within;
   if (history.empty()) return;
+  remark_on_failed_operations(scenario, history, conditions, outcome.remarks);
   if (!bound) return warn_about_stalls(scenario, history, conditions, outcome);
   if (std::ranges::count(violations, "recovery", &Violation::rule) > 0) return;
   const std::vector<Stall> stalls =
       find_stalls(scenario, history, conditions.calm_since, conditions.ended, *bound);
-  if (stalls.empty()) return;
+  if (stalls.empty())
+    return judge_unanswered(scenario, history, conditions, violations, outcome.remarks);
 
   const Duration limit = std::max(*bound, retry_allowance(scenario, conditions.nodes_missing));
   const Instant quiet_since = std::max(conditions.calm_since, conditions.last_loss);

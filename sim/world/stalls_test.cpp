@@ -82,6 +82,29 @@ TEST_CASE("a rare kind that fails as often as the others is no violation") {
   CHECK(stall_verdict(history) == "warning");
 }
 
+TEST_CASE("operations that fail without a fault get a remark") {
+  const auto kinds_of = [](const std::vector<HistoryOperation>& history, Instant calm_since = {}) {
+    Scenario scenario;
+    scenario.duration = seconds(20);
+    scenario.workload.attempt_timeout = milliseconds(50);
+    Outcome outcome;
+    judge_stalls(scenario, history, {calm_since, at_ms(20'000)}, outcome.violations, outcome);
+    CHECK(outcome.violations.empty());
+    std::string kinds;
+    for (const auto& [key, entry] : outcome.remarks.entries()) kinds += key.first;
+    return kinds;
+  };
+  const auto some = [](std::int64_t at) { return at % 500 == 100; };
+  CHECK(kinds_of(reads_and_writes([](std::int64_t) { return false; })).empty());
+  CHECK(kinds_of(reads_and_writes(some)) == "timed_out_operations");
+  CHECK(kinds_of(reads_and_writes(some), at_ms(1)).empty());
+  CHECK(kinds_of(reads_and_writes(some, 1)).empty());
+  std::vector<HistoryOperation> refused;
+  for (std::int64_t at = 0; at < 20'000; at += 100)
+    refused.push_back(timed_operation("add", at, at + 1, at % 800 == 0));
+  CHECK(kinds_of(refused) == "mostly_failed_operations");
+}
+
 // Looks at every millisecond, and counts those in which a client waits since the last success.
 std::vector<std::pair<std::string, std::int64_t>> stalls_by_counting(
     const std::vector<HistoryOperation>& history, std::int64_t since, std::int64_t end,
