@@ -13,6 +13,8 @@
 
 namespace lockstep::hosted {
 
+constexpr sim::RemarkKind internal_rule_violated{"internal_rule_violated", sim::Severity::note};
+
 // A broken rule of Raft may be harmless, so the result says what it has led to.
 static void report_harm(const Description& description, const sim::Scenario& scenario,
                         sim::Outcome& outcome) {
@@ -26,11 +28,11 @@ static void report_harm(const Description& description, const sim::Scenario& sce
            violation.rule == "recovery" || violation.rule == library_failure;
   });
   const bool judges_clients = description.service && scenario.expect.linearizable.value_or(true);
-  outcome.reasons.push_back("note: the rules of Raft are internal; " +
-                            (harm != outcome.violations.end()
+  const std::string effect = harm != outcome.violations.end()
                                  ? "this run also shows harm, as a violation of " + harm->rule
                              : judges_clients ? "no harm to clients was found in this run"
-                                              : "this run did not check what clients see"));
+                                              : "this run did not check what clients see";
+  outcome.remarks.add(internal_rule_violated, "the rules of Raft are internal; " + effect, effect);
 }
 
 static void list_idle_liveness(const Run& run, sim::Outcome& outcome) {
@@ -59,6 +61,7 @@ void complete_outcome(Run& run, bool is_directed, sim::Outcome& outcome) {
   if (run.service_checker) run.service_checker->amend(outcome);
   report_harm(run.definition.description(), scenario, outcome);
   list_idle_liveness(run, outcome);
+  run.add_remarks(outcome.remarks);
   if (run.failure) {
     // What the scenario expects of the rest of the run is beside the point.
     std::erase_if(outcome.reasons,

@@ -16,6 +16,7 @@
 #include "sim/scenario/protocol_description.hpp"
 
 namespace lockstep::sim {
+class Remarks;
 class RemoteChecks;
 struct Outcome;
 struct Protocol;
@@ -23,6 +24,19 @@ struct Scenario;
 }  // namespace lockstep::sim
 
 namespace lockstep::hosted {
+
+// What a program's library does about checks that change the nodes. See changing_checks.hpp.
+struct CheckGuard {
+  enum class Mode : std::uint8_t { off, watch, undo };
+  Mode mode = Mode::off;
+  std::uint64_t effort = 0;              // about the number of values that it may examine
+  std::vector<std::string> checks = {};  // whose changes it undoes
+};
+
+struct NodeChange {
+  std::string check, field;
+  bool only_fills_in = false;  // the check has inserted a default or filled a cache
+};
 
 struct SessionOptions {
   std::uint32_t nodes = 1;
@@ -39,6 +53,7 @@ struct SessionOptions {
   // One place for all sessions of a run: those of its nodes, its clients and its replays. The
   // Definition decides what to keep there.
   std::shared_ptr<std::any> shared = std::make_shared<std::any>();
+  CheckGuard guard = {};
 };
 
 struct MachineOptions {
@@ -98,6 +113,11 @@ class Session {
   virtual void judge_liveness(Instant now, const ClusterView& cluster) {
     if (auto found = unsettled(now, cluster)) violations.push_back(*std::move(found));
   }
+
+  // As add_warnings(), for remarks that have a kind.
+  virtual void add_remarks(sim::Remarks& /*remarks*/) const {}
+  // After finished(): at most one change for each check, as far as SessionOptions::guard saw them.
+  [[nodiscard]] virtual std::vector<NodeChange> node_changes() const { return {}; }
 
   // The session's results. The driver removes the violations that it has reported.
   std::vector<sim::Violation> violations;

@@ -7,6 +7,24 @@
 
 namespace lockstep::hosted {
 
+constexpr sim::RemarkKind doubtful_declaration{"doubtful_declaration"};
+constexpr sim::RemarkKind doubtful_behaviour{"doubtful_behaviour"};
+constexpr sim::RemarkKind misdirected_request{"misdirected_request"};
+
+void Run::add_remarks(sim::Remarks& remarks) const {
+  // Only its text identifies a warning that the protocol's own program has worded.
+  for (const std::string& text : definition.description().warnings)
+    remarks.add(doubtful_declaration, text, text);
+  for (const Session* one : {opened.get(), opened_clients.get()}) {
+    if (one == nullptr) continue;
+    std::vector<std::string> warnings;
+    one->add_warnings(warnings);
+    for (const std::string& text : warnings) remarks.add(doubtful_behaviour, text, text);
+    one->add_remarks(remarks);
+  }
+  remarks += misdirected;
+}
+
 std::vector<double> Run::samples_of(const std::string& distribution) {
   for (const auto& [name, samples] : session().distributions) {
     if (name == distribution) return samples;
@@ -26,7 +44,7 @@ bool Run::refuses(NodeId node, const Event& event, Effects& effects) {
   const std::string reason =
       fmt::format("a node of the kind '{}' does not take the request '{}'; send it to another kind",
                   kind->name, type);
-  misdirected.insert(reason);
+  misdirected.add(misdirected_request, reason, kind->name + " " + type);
   Payload reply{"invalid_request", R"({"reason":)" + json_string(reason) + "}"};
   if (service && !service->open_clients && service->find(type) != nullptr) {
     const NodeId server = sim::serving_nodes(*options.scenario).front();

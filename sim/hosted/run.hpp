@@ -7,7 +7,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <set>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -79,16 +78,9 @@ struct Run {
     }
   }
 
-  // The probable mistakes of the protocol's author that the run has revealed so far.
-  [[nodiscard]] std::vector<std::string> warnings() const {
-    std::vector<std::string> found = definition.description().warnings;
-    if (opened) opened->add_warnings(found);
-    if (opened_clients) opened_clients->add_warnings(found);
-    found.insert(found.end(), misdirected.begin(), misdirected.end());
-    return found;
-  }
-
-  // Both are in run.cpp.
+  // These three are in run.cpp.
+  // Adds the probable mistakes of the protocol's author that the run has revealed so far.
+  void add_remarks(sim::Remarks& remarks) const;
   [[nodiscard]] std::vector<double> samples_of(const std::string& distribution);
   // Answers a request for which the node is of the wrong kind. Returns false for any other event.
   [[nodiscard]] bool refuses(NodeId node, const Event& event, Effects& effects);
@@ -112,7 +104,7 @@ struct Run {
   std::optional<RemovedNodes> removed_nodes;  // if the protocol changes its voters
   std::function<void()> members_changed;      // set once removed nodes are being stopped
   SharedStateCheck shared_state;
-  std::set<std::string> misdirected;  // warnings of refuses()
+  sim::Remarks misdirected;  // by refuses()
 };
 
 struct RunConfig {

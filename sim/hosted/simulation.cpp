@@ -9,6 +9,7 @@
 #include "core/text/to_text.hpp"
 #include "sim/check/state_key.hpp"
 #include "sim/hosted/alarms.hpp"
+#include "sim/hosted/changing_checks.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/completion.hpp"
 #include "sim/hosted/definition.hpp"
@@ -384,7 +385,13 @@ struct Simulated : WithServiceClients<Run> {
     convert(message, *type);
     return true;
   }
-  [[nodiscard]] std::vector<std::string> protocol_warnings() const { return run->warnings(); }
+  [[nodiscard]] std::vector<std::string> protocol_warnings() const {
+    sim::Remarks remarks;
+    run->add_remarks(remarks);
+    std::vector<std::string> texts;
+    for (const auto& [key, entry] : remarks.entries()) texts.push_back(entry.text);
+    return texts;
+  }
 
   // For the exhaustive search.
   [[nodiscard]] std::unique_ptr<sim::Checker> checker(const Watch&) const {
@@ -440,6 +447,15 @@ std::unique_ptr<sim::ReplayedCluster> make_replayed_cluster(const sim::Scenario&
   return std::make_unique<sim::Replayed<Simulated>>(scenario, Simulated{{run}});
 }
 
+static GuardedRun simulate_once(const sim::Scenario& scenario, sim::Fabric& fabric,
+                                const sim::RunOptions& options, const CheckGuard& guard) {
+  const auto run = std::make_shared<Run>(scenario, options, true);
+  run->options.guard = guard;
+  sim::Outcome outcome = sim::World<Simulated>(scenario, fabric, options, {{run}}).run();
+  complete_outcome(*run, options.director != nullptr, outcome);
+  return {std::move(outcome), run->session().node_changes()};
+}
+
 sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
                       const sim::RunOptions& options) {
   if (sim::serve_factory_options(scenario, options, make_encoded_machine, make_replayed_cluster))
@@ -452,13 +468,7 @@ sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
     throw sim::ScenarioError(scenario.file, {}, "processors",
                              "a protocol with connections cannot use them; leave this key out");
   }
-  const auto run = std::make_shared<Run>(scenario, options, true);
-  sim::Outcome outcome = sim::World<Simulated>(scenario, fabric, options, {{run}}).run();
-  complete_outcome(*run, options.director != nullptr, outcome);
-  outcome.protocol_warnings = run->warnings();
-  for (const std::string& warning : outcome.protocol_warnings)
-    outcome.reasons.push_back("warning: " + warning);
-  return outcome;
+  return run_with_guarded_checks(scenario, fabric, options, simulate_once);
 }
 
 }  // namespace lockstep::hosted

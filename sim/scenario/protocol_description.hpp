@@ -187,6 +187,8 @@ struct Description {
   // These two concern only a program in a child process.
   bool reads_time = false;    // its checks read the time of the run
   bool has_monitors = false;  // some of its invariants see each step, and have a memory
+  // For some of `invariants` and `liveness`: the rule's name, and one sentence that explains it.
+  std::vector<std::pair<std::string, std::string>> sentences = {};
 };
 
 class Definition {

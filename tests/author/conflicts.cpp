@@ -56,6 +56,10 @@ static Protocol<Decider> deciders() {
   protocol.always("names none", [](const Cluster<Decider>& cluster) {
     return agreement(cluster).empty() ? "" : "n1 decides another value";
   });
+  protocol.at_end("drops it", [](const Cluster<Decider>& cluster) {
+    if (cluster.nodes == 2) (void)cluster.conflict("two nodes");
+    return std::string();
+  });
   return protocol;
 }
 LOCKSTEP_REGISTER(deciders);

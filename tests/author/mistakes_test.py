@@ -40,6 +40,11 @@ class Mistakes(Case):
             self.assertEqual(re.findall(r"^  [A-Z] +(\d+) ", printed, re.M), steps, printed)
             self.assertNotIn("inferred", printed)
 
+    def test_a_dropped_conflict_gets_a_warning(self):
+        scenario = self.write({"protocol": "conflicts", "duration": "1 s", "nodes": 2})
+        self.assertIn("warning: the check 'drops it' called conflict() and still held",
+                      self.lockstep("run", scenario, "--fabric", "loop", "--no-write"))
+
     def test_a_walk_that_ends_its_process_leaves_its_scenario(self):
         output = self.lockstep("fuzz", "ledger", "--walks", "--seeds", "1..20", "--stop-at", "1", "--json",
                                "--set", "config.flaw=aborts", code=1)

@@ -70,6 +70,60 @@ func main() {
     })
 }
 """
+CHANGING = """\
+package main
+
+import (
+    "fmt"
+    . "lockstep"
+    "sort"
+)
+
+type logger struct {
+    node   *Node
+    config struct{ Correct bool }
+    log    []int
+    counts map[string]struct{ seen []int }
+}
+
+func (l *logger) Step(event Event) {
+    if event.Kind == Started && (l.node.ID == 1 || l.config.Correct) {
+        l.log = []int{1, 2}
+    } else if event.Kind == Started {
+        l.node.SetTimer("fill", 1000000)
+    } else if event.Kind == TimerFired {
+        l.log = []int{2, 1}
+    }
+}
+
+func main() {
+    Serve(Protocol[*logger]{
+        Description: Description{Settings: []Field{Switch("correct")}},
+        New: func(node *Node) *logger {
+            l := &logger{node: node, counts: map[string]struct{ seen []int }{"old": {[]int{1}}}}
+            node.Config(&l.config)
+            return l
+        },
+        Invariants: map[string]Check[*logger]{
+            "a tidy log": func(all []*logger) error {
+                for _, l := range all {
+                    sort.Ints(l.log)
+                    l.counts["default"] = l.counts["default"]
+                }
+                return nil
+            },
+            "same order": func(all []*logger) error {
+                for _, l := range all {
+                    if len(l.log) > 0 && l.log[0] != 1 {
+                        return fmt.Errorf("n%d has %v", l.node.ID, l.log)
+                    }
+                }
+                return nil
+            },
+        },
+    })
+}
+"""
 WEAK = """\
 package main
 
@@ -232,6 +286,15 @@ class Go(Project):
 
     def run_first(self, *flags, code=0):
         return self.lockstep("run", "my_ring/first.json", "--fabric", "loop", "--no-write", *flags, code=code)
+
+    def test_a_check_that_changes_a_node_hides_nothing(self):
+        (self.project / "main.go").write_text(CHANGING)
+        self.build()
+        keys = {"protocol": "my_ring/my_ring"}
+        self.assertIn("the check 'a tidy log' changes the field 'log' of a node, which hides a violation of same order",
+                      self.simulate(code=1, **keys))
+        self.assertIn("same order", self.lockstep("explore", "s.json", code=1))
+        self.assertNotIn("changes", self.simulate("--strict", config={"correct": True}, **keys))
 
     def test_consistency_models(self):
         for service, strong in (

@@ -37,6 +37,8 @@ KNOWN = {
         ("sim/real/ed25519.cpp", "public_keys"), ("sim/hosted/programs/sockets/readiness.cpp", "events")],
     "only takes a copy of a result out of a run, for as long as its owner on the stack exists": [
         ("sim/check/judging/judged_history.cpp", "current_keeper")],
+    "chooses the runs of a worker that get a further test, which changes no digest": [
+        ("sim/hosted/changing_checks.cpp", name) for name in ("changes_seen_by_worker", "runs_of_worker")],
     "has no data members": [("sim/world/simulated.hpp", "stateless")],
     # ChoiceSource::below, quorum::Scheme and the C library's functions have no parameter for a context.
     "is reached from inside a state machine's own code, and is read only around the call to that code": [

@@ -145,6 +145,15 @@ class Machine:
         super().__init_subclass__(**options)
         expose_hidden_setters(cls, Machine)
 
+    def __eq__(self, other: object) -> bool:
+        """A machine equals its ID, so that `notice.node in cluster.honest` and `node in cluster.faulty` work."""
+        if type(other) is int:
+            return self.id == other
+        return NotImplemented
+
+    def __hash__(self) -> int:
+        return getattr(self, "id", 0)
+
     def start(self) -> None:
         """Called at every start, after the @on_record handlers have received the durable records."""
 

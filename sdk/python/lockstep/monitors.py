@@ -83,5 +83,6 @@ def monitor(kind: _C) -> _C:
     def create(cluster: object) -> Any:
         return kind()
     create.__name__ = create.__qualname__ = snake_case(kind.__name__)
+    create.__doc__ = kind.__doc__
     mark(create, "monitor")
     return kind

@@ -29,6 +29,8 @@
 namespace lockstep::author {
 namespace {
 
+constexpr sim::RemarkKind unreported_conflict{"unreported_conflict"};
+
 // A check may return one of several conflicts, and may add to the message.
 sim::Violation failed_check(const NamedConflicts& named_conflicts, const std::string& rule,
                             const std::string& problem, NodeId node, Instant now) {
@@ -165,7 +167,8 @@ CheckingSession::CheckingSession(const CheckingSession& original)
     : Session(original),
       scenario(original.scenario),
       checks_(original.checks_),
-      need_a_node_(original.need_a_node_) {
+      need_a_node_(original.need_a_node_),
+      drop_conflicts_(original.drop_conflicts_) {
   checks_.metrics.clear();
   checks_.running_metrics.clear();
   checks_.distributions.clear();
@@ -200,10 +203,25 @@ std::string CheckingSession::history() const {
   return key;
 }
 
+bool CheckingSession::has_failed(const std::string& rule, const std::string& problem) {
+  if (problem.empty() && !conflicts_->empty()) drop_conflicts_->insert(rule);
+  return !problem.empty();
+}
+
+void CheckingSession::add_remarks(sim::Remarks& remarks) const {
+  for (const std::string& rule : *drop_conflicts_) {
+    remarks.add(unreported_conflict,
+                "the check '" + rule +
+                    "' called conflict() and still held; return the result, and call it only for a "
+                    "violation",
+                rule);
+  }
+}
+
 void CheckingSession::check_step(const void* cluster, Instant now, NodeId node) {
   const auto fails = [&](const auto& check) {
     const std::string problem = evaluate(*conflicts_, check, cluster);
-    if (!problem.empty())
+    if (has_failed(check.first, problem))
       violations.push_back(failed_check(*conflicts_, check.first, problem, node, now));
     return !problem.empty();
   };
@@ -225,7 +243,7 @@ void CheckingSession::check_crash(const void* cluster, Instant now, NodeId node,
     if (all_down && std::count(skipped->begin(), skipped->end(), copy.first) > 0) return false;
     const std::string problem = all_down ? evaluate_without_nodes(*conflicts_, copy, cluster)
                                          : evaluate(*conflicts_, copy, cluster);
-    if (!problem.empty())
+    if (has_failed(copy.first, problem))
       violations.push_back(failed_check(*conflicts_, copy.first, problem, node, now));
     return !problem.empty();
   });
@@ -233,7 +251,8 @@ void CheckingSession::check_crash(const void* cluster, Instant now, NodeId node,
 
 std::optional<sim::Violation> CheckingSession::check_liveness(const void* cluster, Instant now) {
   for (const auto& check : checks_.eventually) {
-    if (const std::string problem = evaluate(*conflicts_, check, cluster); !problem.empty())
+    if (const std::string problem = evaluate(*conflicts_, check, cluster);
+        has_failed(check.first, problem))
       return failed_check(*conflicts_, check.first, problem, nobody, now);
   }
   return std::nullopt;
@@ -249,7 +268,8 @@ void CheckingSession::judge_liveness(Instant now, const hosted::ClusterView& clu
 
 void CheckingSession::check_end(const void* cluster, Instant now) {
   for (const auto& check : checks_.at_end) {
-    if (const std::string problem = evaluate(*conflicts_, check, cluster); !problem.empty())
+    if (const std::string problem = evaluate(*conflicts_, check, cluster);
+        has_failed(check.first, problem))
       violations.push_back(failed_check(*conflicts_, check.first, problem, nobody, now));
   }
   for (const auto& metric : checks_.metrics)

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -49,6 +50,7 @@ class CheckingSession : public hosted::Session {
   [[nodiscard]] sim::CheckedRules checked_rules() const override;
   [[nodiscard]] std::string history() const override;
   void judge_liveness(Instant now, const hosted::ClusterView& cluster) override;
+  void add_remarks(sim::Remarks& remarks) const override;
 
   const sim::Scenario* scenario = nullptr;  // as in hosted::SessionOptions
 
@@ -64,11 +66,17 @@ class CheckingSession : public hosted::Session {
   [[nodiscard]] const std::shared_ptr<NamedConflicts>& conflicts() const { return conflicts_; }
 
  private:
+  // Takes the result of the check that has just run. Returns whether it is a violation.
+  bool has_failed(const std::string& rule, const std::string& problem);
+
   Checks checks_;  // a copy, so that each run has its own captured variables
   // The `always` checks that cannot run on an empty cluster, once known. Forks share the list.
   std::shared_ptr<std::optional<std::vector<std::string>>> need_a_node_;
   std::shared_ptr<NamedConflicts> conflicts_ = std::make_shared<NamedConflicts>();  // not forked
   std::shared_ptr<const hosted::ClusterLayout> layout_;  // made on first use
+  // The checks that have made a conflict and yet held. Forks share the list.
+  std::shared_ptr<std::set<std::string>> drop_conflicts_ =
+      std::make_shared<std::set<std::string>>();
 };
 
 // All that a Protocol<M> knows.

@@ -6,6 +6,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -67,6 +68,8 @@ class NoticeMonitor {
   [[nodiscard]] virtual std::string missing(const ConnectedNodes& group, Instant horizon) const = 0;
   // All that later verdicts depend on, apart from times. See sim::Checker::history.
   [[nodiscard]] virtual std::string history() const = 0;
+  // The notice without which this rule has nothing to judge, or "" if any notice will do.
+  [[nodiscard]] virtual std::string_view premise_of(std::string_view /*rule*/) const { return ""; }
 };
 
 [[nodiscard]] std::unique_ptr<NoticeMonitor> consensus_monitor(CheckDeclaration&, bool liveness);

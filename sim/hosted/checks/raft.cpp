@@ -15,6 +15,24 @@
 namespace lockstep::hosted {
 namespace {
 
+struct RaftRule {
+  std::string_view name, premise;  // see NoticeMonitor::premise_of
+};
+constexpr RaftRule raft_rules[] = {{"election safety", "elected"},
+                                   {"single vote", "voted"},
+                                   {"log matching", "appended"},
+                                   {"leader append only", "elected"},
+                                   {"leader completeness", "committed"},
+                                   {"commit agreement", "committed"},
+                                   {"committed entry kept", "committed"},
+                                   {"commit within log", "committed"},
+                                   {"commit monotonic", "committed"},
+                                   {"commit own term", "committed"},
+                                   {"next index", "progress"},
+                                   {"match index", "progress"},
+                                   {"apply order", "applied"},
+                                   {"state machine safety", "applied"}};
+
 class RaftMonitor final : public NoticeMonitor {
   using Index = std::int64_t;
   using Term = std::int64_t;
@@ -29,11 +47,12 @@ class RaftMonitor final : public NoticeMonitor {
             "applied", "progress", "members_changed", "snapshot_installed"};
   }
   [[nodiscard]] std::vector<std::string> rules() const override {
-    return {"election safety",      "single vote",         "log matching",
-            "leader append only",   "leader completeness", "commit agreement",
-            "committed entry kept", "commit within log",   "commit monotonic",
-            "commit own term",      "next index",          "match index",
-            "apply order",          "state machine safety"};
+    std::vector<std::string> names;
+    for (const RaftRule& rule : raft_rules) names.emplace_back(rule.name);
+    return names;
+  }
+  [[nodiscard]] std::string_view premise_of(std::string_view rule) const override {
+    return std::ranges::find(raft_rules, rule, &RaftRule::name)->premise;
   }
 
   bool noticed(SeenNotice& notice) override {

@@ -98,6 +98,10 @@ NoticeMonitor& NoticeChecker::State::writable() {
   return *monitor;
 }
 
+static std::uint32_t type_bit(const std::vector<std::string>& types, std::string_view type) {
+  return 1U << (std::ranges::find(types, type) - types.begin());
+}
+
 void NoticeChecker::read_notices(Instant now, NodeId node, const Effects& effects,
                                  std::vector<sim::Violation>& found) {
   if (!calm_since_) calm_since_ = now;
@@ -110,6 +114,7 @@ void NoticeChecker::read_notices(Instant now, NodeId node, const Effects& effect
       const std::vector<std::string>& types = state.declared->notices;
       if (std::find(types.begin(), types.end(), notice.type) == types.end()) continue;
       SeenNotice seen{now, node, notice.type, byzantine::body_of(notice), nodes_, faulty_};
+      state.seen_types |= type_bit(types, notice.type);
       if (state.writable().noticed(seen)) ++state.judged;
       for (const auto& [rule, deed] : seen.violations)
         found.push_back(
@@ -205,7 +210,17 @@ void NoticeChecker::add_evidence(const sim::Scenario& scenario, sim::Outcome& ou
     if (has_liveness && !requires_progress_ && outcome.checks.is_judged(declared.liveness))
       outcome.checks.skipped(declared.liveness, "too few honest nodes were connected at the end",
                              "restart the nodes, and end all faults with 'heal'");
-    if (state.judged > 0) continue;
+    if (state.judged > 0) {
+      // A rule about notices that the protocol has not emitted concerns an unused feature.
+      for (const std::string& rule : state.monitor->rules()) {
+        const std::string name = declared.name + " " + rule;
+        const std::string_view premise = state.monitor->premise_of(rule);
+        if (!premise.empty() && (state.seen_types & type_bit(declared.notices, premise)) == 0 &&
+            std::ranges::count(outcome.violations, name, &sim::Violation::rule) == 0)
+          outcome.checks.remove(name);
+      }
+      continue;
+    }
     for (const std::string& rule : declared.safety)
       outcome.checks.skipped(rule, declared.gap(), remedy);
     if (has_liveness) outcome.checks.skipped(declared.liveness, declared.gap(), remedy);

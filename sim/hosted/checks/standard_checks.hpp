@@ -108,6 +108,7 @@ class NoticeChecker {
     std::shared_ptr<NoticeMonitor> monitor;  // copied on write
     std::uint64_t judged = 0;
     bool ignores_liveness = false;
+    std::uint32_t seen_types = 0;  // one bit for each of StandardCheck::notices
     NoticeMonitor& writable();
   };
 

@@ -349,7 +349,8 @@ hosted::Description read_description(std::string name, const JsonTree& answer) {
        "invariants", "liveness",  "coverage",      "metrics",    "durable",      "fuzzing",
        "imports",    "byzantine", "notices",       "checks",     "wire_layouts", "local_delivery",
        "service",    "timers",    "library",       "folders",    "connections",  "administration",
-       "warnings",   "kinds",     "distributions", "reads_time", "has_monitors", "has_neighbours"});
+       "warnings",   "kinds",     "distributions", "reads_time", "has_monitors", "has_neighbours",
+       "sentences"});
   if (const auto version = need_integer(answer, "version"); version != 1)
     bad_answer(fmt::format("version {} of the step protocol is not supported; use 1", version));
   hosted::Description description{.name = std::move(name)};
@@ -361,6 +362,10 @@ hosted::Description read_description(std::string name, const JsonTree& answer) {
   description.roles = texts_at(answer, "roles");
   description.invariants = texts_at(answer, "invariants");
   description.liveness = texts_at(answer, "liveness");
+  if (const JsonTree* sentences = member(answer, "sentences", JsonPart::object)) {
+    for (const JsonTree& one : sentences->items)
+      description.sentences.emplace_back(one.key, text::one_line(need_text(*sentences, one.key)));
+  }
   description.coverage = texts_at(answer, "coverage");
   description.durable = boolean_at(answer, "durable", false);
   for (const JsonTree& metric : list_at(answer, "metrics")) {

@@ -22,6 +22,7 @@
 #include "sim/base/file_extension.hpp"
 #include "sim/hosted/child/adversary.hpp"
 #include "sim/hosted/child/answer.hpp"
+#include "sim/hosted/child/check_observations.hpp"
 #include "sim/hosted/child/client.hpp"
 #include "sim/hosted/child/encoding.hpp"
 #include "sim/hosted/child/plain_step.hpp"
@@ -69,9 +70,9 @@ class ChildSession final : public hosted::Session {
                 process_for(program, options)),
         directed_(options.is_directed),
         sent_(SentMessages::of(options)) {
-    defer(fmt::format(R"({{"op":"open","nodes":{},"checks":{},"traced":{}{}{}{}}})", options.nodes,
-                      options.checks, options.traced, kinds_member(layout_.kinds()),
-                      reads_time_ ? R"(,"timed":true)" : "",
+    defer(fmt::format(R"({{"op":"open","nodes":{},"checks":{},"traced":{}{}{}{}{}}})",
+                      options.nodes, options.checks, options.traced, guard_member(options),
+                      kinds_member(layout_.kinds()), reads_time_ ? R"(,"timed":true)" : "",
                       options.clients ? R"(,"clients":true)"
                       : directed_     ? R"(,"search":true)"
                                       : ""));
@@ -116,7 +117,9 @@ class ChildSession final : public hosted::Session {
   void finished(Instant now, const hosted::ClusterView& cluster) override {
     const JsonTree answer =
         ask(R"({"op":"finish",)" + groups_member(cluster.groups) + time_member(now) + "}");
-    allow_keys(answer, {"violations", "covered", "metrics", "distributions"});
+    allow_keys(answer,
+               {"violations", "covered", "metrics", "distributions", "changes", "missing_notices"});
+    observations_.read(answer);
     for (const auto& [name, meaning] : description_.distributions)
       distributions.emplace_back(name, read_samples(answer, name));
     note_violations(answer, nobody, now);
@@ -146,7 +149,14 @@ class ChildSession final : public hosted::Session {
 
   void add_warnings(std::vector<std::string>& warnings) const override {
     warnings.insert(warnings.end(), warnings_.begin(), warnings_.end());
-    timer_delays_.add_warnings(description_.name, warnings);
+  }
+  void add_remarks(sim::Remarks& remarks) const override {
+    remarks += undeclared_metrics_;
+    timer_delays_.add_remarks(description_.name, warnings_, remarks);
+    observations_.add_remarks(remarks);
+  }
+  [[nodiscard]] std::vector<hosted::NodeChange> node_changes() const override {
+    return observations_.changes();
   }
 
   std::vector<std::string> close_replay(bool wants_names) {
@@ -160,6 +170,7 @@ class ChildSession final : public hosted::Session {
   friend class ChildMachine;
   friend class ForkedSession;
 
+  static constexpr sim::RemarkKind undeclared_metric{"undeclared_metric"};
   static constexpr std::size_t records_in_part = 1000;
 
   // While the simulator asks about liveness after every step, the question is sent along with the
@@ -344,8 +355,11 @@ class ChildSession final : public hosted::Session {
     for (const auto& metric : known) names.push_back(metric.first);
     for (const JsonTree& value : values.items) {
       if (std::ranges::count(names, value.key) > 0) continue;
-      warnings_.insert(fmt::format("the metric {} is not declared, and so is dropped; {}",
-                                   sim::in_quotes(value.key), sim::suggestion(value.key, names)));
+      undeclared_metrics_.add(
+          undeclared_metric,
+          fmt::format("the metric {} is not declared, and so is dropped; {}",
+                      sim::in_quotes(value.key), sim::suggestion(value.key, names)),
+          value.key);
     }
   }
 
@@ -407,7 +421,9 @@ class ChildSession final : public hosted::Session {
   std::shared_ptr<SentMessages> sent_;
   std::set<NodeId> faulty_;
   std::set<std::string> warnings_;
+  sim::Remarks undeclared_metrics_;
   TimerDelays timer_delays_;
+  CheckObservations observations_;
 };
 
 }  // namespace lockstep::child

@@ -333,6 +333,7 @@ void ChildSession::crashed(Instant now, NodeId node, const hosted::Machine& mach
 std::unique_ptr<hosted::Session> ChildSession::fork() {
   const JsonTree answer = ask_for_search(R"({"op":"fork"})");
   if (!boolean_at(answer, "forked", false)) return nullptr;
+  observations_.read(answer);
   return std::make_unique<ForkedSession>(*this, answer);
 }
 

@@ -10,6 +10,8 @@
 namespace lockstep::child {
 namespace {
 
+constexpr sim::RemarkKind short_timer_delay{"short_timer_delay"};
+
 // 1 ns is a usual way to write "at once", and a fast network may need timers of a few microseconds.
 bool is_suspiciously_short(double nanoseconds) {
   return nanoseconds > 0 && nanoseconds != 1 && nanoseconds <= 1000;
@@ -51,14 +53,16 @@ void TimerDelays::add(std::string_view label, Duration delay) {
   }
 }
 
-void TimerDelays::add_warnings(std::string_view program, std::vector<std::string>& warnings) const {
+void TimerDelays::add_remarks(std::string_view program, const std::set<std::string>& warnings,
+                              sim::Remarks& remarks) const {
   for (const auto& [name, delay] : longest_) {
     const std::string timer = "the timer '" + name + "'";
     const auto names_it = [&](const std::string& text) { return text.find(timer) != text.npos; };
     if (!is_suspiciously_short(static_cast<double>(delay.ns())) ||
         std::ranges::any_of(warnings, names_it))
       continue;
-    warnings.push_back(short_duration_warning(program, "every delay of " + timer));
+    remarks.add(short_timer_delay, short_duration_warning(program, "every delay of " + timer),
+                name);
   }
 }
 

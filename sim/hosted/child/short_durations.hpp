@@ -4,12 +4,14 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/base/time.hpp"
 #include "sim/scenario/protocol_description.hpp"
+#include "sim/world/remarks.hpp"
 
 namespace lockstep::child {
 
@@ -21,7 +23,8 @@ class TimerDelays {
  public:
   void add(std::string_view label, Duration delay);
   // Leaves out the timers of which one of the `warnings` speaks already.
-  void add_warnings(std::string_view program, std::vector<std::string>& warnings) const;
+  void add_remarks(std::string_view program, const std::set<std::string>& warnings,
+                   sim::Remarks& remarks) const;
 
  private:
   std::map<std::string, Duration, std::less<>> longest_;  // by name, without arguments

@@ -1,7 +1,6 @@
 #include "sim/hosted/isolation/shared_state_check.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <stdexcept>
@@ -10,6 +9,7 @@
 #include "core/wire/codec.hpp"
 #include "sim/base/debugger.hpp"
 #include "sim/hosted/isolation/comparison.hpp"
+#include "sim/hosted/worker_process.hpp"
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/ignored_rules.hpp"
@@ -18,9 +18,10 @@
 namespace lockstep::hosted {
 namespace {
 
+constexpr sim::RemarkKind shared_state_suspected{"shared_state_suspected"};
+constexpr sim::RemarkKind shared_state_partly_tested{"shared_state_partly_tested"};
+
 constexpr std::uint64_t max_recorded_bytes = 128 << 20;
-// Its forks are the workers of campaigns and sweeps.
-const pid_t process_of_single_runs = getpid();
 
 class WithoutDebugger {
  public:
@@ -84,8 +85,7 @@ void SharedStateCheck::begin(const Definition& definition, SessionOptions& optio
   if (variables == Separable::Variables::none || sim::is_ignored(scenario, shared_state_rule))
     return;
   if (is_directed) return skip("the run follows a schedule", "run a scenario without one");
-  if (variables == Separable::Variables::unknown && getpid() != process_of_single_runs &&
-      scenario.seed % 32 != 1)
+  if (variables == Separable::Variables::unknown && is_worker_process() && scenario.seed % 32 != 1)
     return skip("a series of runs tests this program only with the seeds 1, 33, 65 and so on",
                 "add one of them, or use lockstep run");
   try {
@@ -138,11 +138,13 @@ std::optional<sim::Violation> SharedStateCheck::judge(Instant now) {
   }
   skip(found.reason, found.remedy);
   is_judged_ = found.reason.empty();
-  if (!found.warning.empty()) warnings_.push_back(found.warning);
+  if (!found.warning.empty()) remarks_.add(shared_state_suspected, found.warning);
   if (found.violation.empty() && is_judged_ && bytes_ > max_recorded_bytes) {
-    warnings_.push_back(fmt::format(
-        "only the first {} steps were tested for shared state; a shorter run tests all of them",
-        steps_));
+    remarks_.add(
+        shared_state_partly_tested,
+        fmt::format(
+            "only the first {} steps were tested for shared state; a shorter run tests all of them",
+            steps_));
   }
   if (found.violation.empty()) return std::nullopt;
   return sim::Violation{shared_state_rule, found.violation, found.node, now};
@@ -152,7 +154,7 @@ void SharedStateCheck::amend(sim::Outcome& outcome) const {
   if (!is_name_taken_) outcome.checks.remove(shared_state_rule);
   if (is_judged_) outcome.checks.judged(shared_state_rule);
   if (!reason_.empty()) outcome.checks.skipped(shared_state_rule, reason_, remedy_);
-  for (const std::string& warning : warnings_) outcome.reasons.push_back("warning: " + warning);
+  outcome.remarks += remarks_;
 }
 
 }  // namespace lockstep::hosted

@@ -67,7 +67,7 @@ class SharedStateCheck {
   bool is_judged_ = false;
   bool is_name_taken_ = false;   // by a check of the protocol
   std::string reason_, remedy_;  // why the check was skipped
-  std::vector<std::string> warnings_;
+  sim::Remarks remarks_;
 };
 
 }  // namespace lockstep::hosted

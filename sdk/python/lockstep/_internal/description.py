@@ -50,6 +50,9 @@ def describe(protocol: Protocol) -> Json:
         "has_monitors": bool(protocol.checks["monitor"]),
         "kinds": describe_kinds(protocol),
         "liveness": [rule_name(name) for name in protocol.checks["eventually"]],
+        "sentences": {rule_name(name): " ".join(inspect.cleandoc(check.__doc__).split("\n\n")[0].split())
+                      for purpose in registry.RULES for name, check in protocol.checks[purpose].items()
+                      if check.__doc__ and check.__doc__.strip()},
         "coverage": list(protocol.checks["sometimes"]),
         **{purpose + "s": [{"name": name, "meaning": " ".join((measure.__doc__ or name).split())}
                            for name, measure in protocol.checks[purpose].items()]

@@ -12,6 +12,7 @@ from ..monitors import Step
 from .copying import copy_of_attributes, exact_copy, slots_of
 from .encoding import Convert, Json
 from .fingerprint import Fingerprint, Refused, digest_of
+from .guard import SearchGuard
 from .judging import is_met, rule_name, violation_of
 from .session import Session
 
@@ -49,6 +50,14 @@ class SearchSession(Session):
         """By fingerprint: the monitors, by name. They are never changed."""
         return {}
 
+    def __init__(self, *arguments: Any) -> None:
+        super().__init__(*arguments)
+        self.emitted: set[type] = set()  # the types of the notices on any path
+
+    def needs_guard(self, copies: list[Any]) -> bool:
+        """Call this before the checks of a cluster of copies."""
+        return isinstance(self.guard, SearchGuard) and self.guard.begin(copies)
+
     def monitors(self) -> Iterable[Any]:
         if self.step_end and self.step_end.session is not self:  # this is the view of a search
             raise Refused("a check reads a monitor, which a search does not allow; move the check into the monitor")
@@ -72,7 +81,10 @@ class SearchSession(Session):
             return {"monitors": command["monitors"]}
         monitors = self.copy_of_monitors(self.monitor_states[command["monitors"]])
         step = Step(self, self.machines[command["machine"]], command, command["effects"])
-        found = [violation_of(name, lambda _: one.observe(step), self.cluster) for name, one in monitors.items()]
+        self.needs_guard([command["machine"]])
+        cluster = Cluster(self, [step.machine])
+        found = [violation_of(name, self.guarded(name, lambda _: one.observe(step)), cluster)
+                 for name, one in monitors.items()]
         return {"monitors": self.keep_monitors(monitors), "violations": list(filter(None, found))}
 
     def op_copy(self, command: Json) -> Json:
@@ -122,7 +134,8 @@ class SearchSession(Session):
         monitors = self.copy_of_monitors({name: one for name, one in own.items() if name in checks["monitor"]})
         return {"forked": True, "monitors": self.keep_monitors(monitors),
                 "at_end": [rule_name(name) for name in checks["at_end"]],
-                "covered": [name for name in checks["sometimes"] if name not in self.uncovered]}
+                "covered": [name for name in checks["sometimes"] if name not in self.uncovered],
+                **self.observations({*self.emitted, *self.notices})}
 
     def chosen(self, numbers: list[Any]) -> list[Machine]:
         """The running machines, from one number for each node. 0 stands for the run's own, and None for no machine."""
@@ -138,10 +151,12 @@ class SearchSession(Session):
         for number in copies:
             for notice in self.machines[number]._lockstep.noticed or ():
                 merged.setdefault(type(notice.value), []).append(notice)
+        self.emitted.update(merged)
         return merged
 
     def op_judge(self, command: Json) -> Json:
         """Runs the checks on a view of this session in which copies have replaced some of the machines."""
+        self.needs_guard(command["machines"])
         view = copy.copy(self)
         view.running = {machine.id: machine for machine in self.chosen(command["machines"])}
         view.cluster = view.group(list(view.running))
@@ -164,7 +179,10 @@ class SearchSession(Session):
     def op_judge_all(self, command: Json) -> Json:
         """As `judge` for each cluster, in which some node must be running. Reports only what is new."""
         view, rows, size = copy.copy(self), command["clusters"], len(self.nodes)
-        invariants, conditions = list(self.protocol.checks["invariant"].items()), list(self.uncovered.items())
+        guarded = list(self.protocol.checks["invariant"].items()), list(self.uncovered.items())
+        plain = ([(name, self.unguarded["invariant"][name]) for name, _ in guarded[0]],
+                 [(name, self.unguarded["sometimes"][name]) for name, _ in guarded[1]])
+        guard = self.guard if isinstance(self.guard, SearchGuard) else None
         machine_of = self.machines.__getitem__
         answers: dict[int, Json] = {}
 
@@ -179,6 +197,8 @@ class SearchSession(Session):
                 else:
                     view.notices = self.notices_with(row[size:])
                     cluster = Cluster(view, self.chosen(row[:size]))
+                is_due = guard and (guard.has_undone or not guard.judged.issuperset(row)) and guard.begin(row)
+                invariants, conditions = guarded if is_due else plain
                 for name, check in invariants:
                     if violation := violation_of(name, check, cluster):
                         report(index, "violations", violation)

@@ -7,13 +7,14 @@ import gc
 import math
 import pathlib
 import random
-from typing import TYPE_CHECKING, Any, Callable, Iterable, Mapping
+from typing import TYPE_CHECKING, Any, Callable, Container, Iterable, Mapping
 
 from ..cluster import Cluster, Notice
 from ..machine import RESERVED_ATTRIBUTES, Machine
 from ..units import NodeId
 from .dispatch import Dispatcher
-from .encoding import Json, converter, dumps, quote
+from .encoding import Convert, Json, converter, dumps, quote, snake_case
+from .guard import UndoingGuard, guard_for
 from .judging import is_met, rule_name, violation_of
 from .outline import brief
 from .protocol import Protocol, client_protocol
@@ -25,6 +26,7 @@ if TYPE_CHECKING:
     from .inspector import Inspector
 
 Call = Callable[[str, str], Any]  # asks Lockstep to sign, verify, choose or measure
+_GUARDED = ("invariant", "eventually", "at_end", "sometimes", "metric", "distribution")  # and monitors, by StepEnd
 
 
 def _samples(name: str, values: Any) -> list[float]:
@@ -61,6 +63,15 @@ class Session(Dispatcher):
         self.groups: list[Cluster[Machine]] = []  # of the latest check of liveness
         self.message_writers = {codec.kind: codec.payload for codec, _ in self.message_handlers.values()}
         self.notices: dict[type, list[Notice[Any]]] = {}
+        self.notice_readers: dict[type, str] = {}  # a check for each type that was read before it was emitted
+        self.conflict_makers: set[str] = set()  # the checks that have called conflict()
+        self.guard = guard_for(command)
+        self.unguarded = protocol.checks
+        if self.guard:
+            self.protocol = protocol = protocol.with_own_checks()
+            for purpose in _GUARDED:
+                protocol.checks[purpose] = {name: self.guarded(name, check)
+                                            for name, check in protocol.checks[purpose].items()}
         self.unviolated: Json = dict(protocol.checks["invariant"]) if command["checks"] else {}
         self.uncovered = dict(protocol.checks["sometimes"]) if command["checks"] else {}
         self.kinds = {kind["name"]: self.nodes[kind["first"] - 1:][:kind["count"]] for kind in command.get("kinds", ())}
@@ -75,6 +86,9 @@ class Session(Dispatcher):
     def cluster(self) -> Cluster[Machine]:
         """Made when a check needs it, so that the start of many nodes takes linear time."""
         return self.group(sorted(self.running))
+
+    def guarded(self, name: str, check: Convert) -> Convert:
+        return self.guard.wrap(rule_name(name), check) if self.guard else check
 
     def close(self) -> None:
         """Breaks the cycles through the machines, so that the next run gets their memory while it is still cached."""
@@ -271,12 +285,27 @@ class Session(Dispatcher):
 
     def op_finish(self, command: Json) -> Json:
         checks = self.protocol.checks
+        if isinstance(self.guard, UndoingGuard):  # only the violations of such a run count
+            return {"violations": self.violations(dict(checks["at_end"]))}
         values = {name: measure(self.cluster) for name, measure in checks["metric"].items()}
-        return {"violations": self.violations(dict(checks["at_end"])),
+        holding = dict(checks["at_end"])
+        violations = self.violations(holding)
+        for name in sorted({*holding, *self.unviolated} & set(map(snake_case, self.conflict_makers))):
+            self.warn(f"the check '{rule_name(name)}' called conflict() and still held; return or assert the result, "
+                      "and call it only for a violation")
+        return {"violations": violations,
                 "covered": [name for name in checks["sometimes"] if name not in self.uncovered],
                 "metrics": {name: None if value is None else float(value) for name, value in values.items()},
                 "distributions": {name: _samples(name, measure(self.cluster))
-                                  for name, measure in checks["distribution"].items()}}
+                                  for name, measure in checks["distribution"].items()},
+                **self.observations(self.notices)}
+
+    def observations(self, emitted: Container[type]) -> Json:
+        """The members of an answer that describe what the checks themselves have done."""
+        missing = [{"type": kind.__name__, "check": rule_name(snake_case(reader))}
+                   for kind, reader in self.notice_readers.items() if kind not in emitted]
+        found = {"changes": self.guard and self.guard.report(), "missing_notices": missing}
+        return {key: items for key, items in found.items() if items}
 
     def op_inspect(self, command: Json) -> Json:
         machine = self.machines[command["machine"]]

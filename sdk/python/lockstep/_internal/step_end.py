@@ -23,7 +23,8 @@ class StepEnd:
         self.step: Step | None = None  # while the checks of a step run
         creators = session.protocol.checks["monitor"] if with_checks else {}
         self.monitors = {name: create(None) for name, create in creators.items()}
-        session.unviolated |= {name: functools.partial(self.observe, one) for name, one in self.monitors.items()}
+        session.unviolated |= {name: session.guarded(name, functools.partial(self.observe, one))
+                               for name, one in self.monitors.items()}
 
     def observe(self, monitor: Any, cluster: object) -> object:
         """Lets a monitor run as an invariant. It does not see crashes."""

@@ -35,7 +35,7 @@ func (s *session[M]) observe(all monitors[M], step Step[M]) (violations []violat
 		if s.ignored[rule] {
 			continue
 		}
-		if err := all[rule].Observe(step); err != nil {
+		if err := s.guarded(rule, []M{step.Machine}, func() error { return all[rule].Observe(step) }); err != nil {
 			violations = append(violations, violation{rule, err.Error()})
 		}
 	}
@@ -78,7 +78,7 @@ func (s *session[M]) measure() any {
 	for _, name := range names(s.Distributions) {
 		distributions[name] = s.Distributions[name](machines)
 	}
-	answer := map[string]any{"metrics": metrics, "distributions": distributions}
+	answer := s.open.Guard.report(map[string]any{"metrics": metrics, "distributions": distributions})
 	return json.RawMessage(Value(json.Marshal(answer))) // reports a number that is not finite
 }
 

@@ -32,7 +32,7 @@ func (s *session[M]) answerSearch(c command) any {
 	case "judge":
 		return map[string]any{"violations": s.judge(c)}
 	}
-	answer := map[string]any{"forked": true}
+	answer := s.open.Guard.report(map[string]any{"forked": true})
 	if s.ReadsTime {
 		answer["warnings"] = []string{
 			"the checks read the global time, which stands still in a search; use lockstep fuzz for them"}

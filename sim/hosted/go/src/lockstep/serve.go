@@ -62,6 +62,7 @@ type command struct {
 	Altered bool
 	Rules   []string
 	Groups  [][]NodeID
+	Guard   *guard
 
 	Search       bool
 	Copy         uint64 `json:"to"`
@@ -281,7 +282,7 @@ func (s *session[M]) violated(checks map[string]Check[M], nodes []NodeID) []viol
 		if s.ignored[rule] {
 			continue
 		}
-		if err := checks[rule](machines); err != nil {
+		if err := s.guarded(rule, machines, func() error { return checks[rule](machines) }); err != nil {
 			violations = append(violations, violation{rule, err.Error()})
 		}
 	}
