@@ -42,25 +42,38 @@ bool has_timed_out(const Scenario& scenario, const HistoryOperation& one) {
 
 // The operations that began after the last fault, and after the last slow answer.
 OperationSpan quickly_served(const Scenario& scenario, OperationSpan history, Instant since) {
+  // A redirect may cost a backoff.
+  const Duration patience = client_patience(scenario);
+  const Duration slow = std::min(patience, patience / 2 + scenario.workload.backoff.high);
   for (const HistoryOperation& one : history) {
-    if (!is_still_open(one) && !has_timed_out(scenario, one) &&
-        one.returned - one.invoked > client_patience(scenario) / 2)
+    if (!is_still_open(one) && !has_timed_out(scenario, one) && one.returned - one.invoked >= slow)
       since = std::max(since, one.returned);
   }
   return {std::ranges::lower_bound(history, since, {}, &HistoryOperation::invoked), history.end()};
 }
 
-// Neither overload nor contention explains a timeout if no other operation began near that time.
-std::size_t count_lone_timeouts(const Scenario& scenario, OperationSpan operations) {
-  Duration longest;
+std::vector<Duration> sorted_latencies(OperationSpan operations) {
+  std::vector<Duration> latencies;
   for (const HistoryOperation& one : operations) {
-    if (has_succeeded(one)) longest = std::max(longest, one.returned - one.invoked);
+    if (has_succeeded(one)) latencies.push_back(one.returned - one.invoked);
   }
+  std::ranges::sort(latencies);
+  return latencies;
+}
+
+// Neither overload nor contention explains a timeout if no other operation was being served during
+// the time that an operation usually takes.
+std::size_t count_lone_timeouts(const Scenario& scenario, OperationSpan operations) {
+  const std::vector<Duration> latencies = sorted_latencies(operations);
+  if (latencies.empty()) return 0;
+  const Duration usual = latencies[latencies.size() / 2];
   std::size_t count = 0;
-  for (std::size_t i = 1; i + 1 < operations.size(); ++i) {
-    count += has_timed_out(scenario, operations[i]) &&
-             operations[i].invoked - operations[i - 1].invoked > longest &&
-             operations[i + 1].invoked - operations[i].invoked > longest;
+  Instant busy_until;
+  for (std::size_t i = 0; i + 1 < operations.size(); ++i) {
+    const HistoryOperation& one = operations[i];
+    count += has_timed_out(scenario, one) && busy_until <= one.invoked &&
+             one.invoked + usual <= operations[i + 1].invoked;
+    busy_until = std::max(busy_until, has_succeeded(one) ? one.returned : one.invoked + usual);
   }
   return count;
 }
@@ -85,6 +98,17 @@ bool timeouts_are_alike(OperationSpan operations,
   });
   const double share = static_cast<double>(alike) / static_cast<double>(operations.size());
   return std::pow(share, static_cast<double>(timeouts.size() - 1)) < 1e-6;
+}
+
+// A run may end at its deadline. The timeouts then count as lasting if the time since the last one
+// is within `margin`, and no longer than an earlier pause between them.
+bool last_until(const std::vector<const HistoryOperation*>& timeouts, Instant deadline,
+                Duration margin) {
+  Duration longest_pause;
+  for (std::size_t i = 1; i < timeouts.size(); ++i)
+    longest_pause = std::max(longest_pause, timeouts[i]->invoked - timeouts[i - 1]->invoked);
+  return !timeouts.empty() &&
+         deadline - timeouts.back()->returned <= std::min(longest_pause, margin);
 }
 
 std::string timeouts_text(const std::vector<const HistoryOperation*>& timeouts) {
@@ -136,6 +160,23 @@ void remark_on_failed_operations(const Scenario& scenario,
   }
 }
 
+bool may_ignore_operations(const Scenario& scenario, const std::vector<HistoryOperation>& history,
+                           Instant calm_since, Instant now) {
+  if (!must_answer_everything(scenario)) return false;
+  const OperationSpan operations = quickly_served(scenario, history, calm_since);
+  const std::vector<Duration> latencies = sorted_latencies(operations);
+  if (latencies.empty()) return false;
+  const Duration recently =
+      std::max(scenario.expect.recovers_within.value() / 4, client_patience(scenario) * 4);
+  const auto first = std::ranges::find_if(operations, has_succeeded);
+  const auto last = std::ranges::find_if(operations.rbegin(), operations.rend(), has_succeeded);
+  return std::any_of(first, last.base(), [&](const HistoryOperation& one) {
+    const Duration age = now - one.invoked;
+    return one.invoked >= first->returned && age <= recently &&
+           (is_still_open(one) ? age > latencies.back() * 4 : has_timed_out(scenario, one));
+  });
+}
+
 void judge_unanswered(const Scenario& scenario, const std::vector<HistoryOperation>& history,
                       const FinalConditions& conditions, std::vector<Violation>& violations,
                       Remarks& remarks) {
@@ -148,7 +189,8 @@ void judge_unanswered(const Scenario& scenario, const std::vector<HistoryOperati
   for (const HistoryOperation& one : operations) {
     if (has_timed_out(scenario, one)) timeouts.push_back(&one);
   }
-  if (timeouts.empty() || timeouts.back()->returned - quiet_since <= bound ||
+  if (conditions.ended - quiet_since < bound ||
+      !last_until(timeouts, quiet_since + bound, bound / 4) ||
       count_lone_timeouts(scenario, operations) < least_lone_timeouts)
     return;
   if (!must_answer_everything(scenario) || !timeouts_are_alike(operations, timeouts))

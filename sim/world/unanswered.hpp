@@ -24,6 +24,12 @@ void remark_on_failed_operations(const Scenario& scenario,
                                  const std::vector<HistoryOperation>& history,
                                  const FinalConditions& conditions, Remarks& remarks);
 
+// Whether a recent operation got no answer, although earlier and later ones were answered quickly.
+// A run then goes on, so that judge_unanswered() has evidence. REQUIRES: as for that function.
+[[nodiscard]] bool may_ignore_operations(const Scenario& scenario,
+                                         const std::vector<HistoryOperation>& history,
+                                         Instant calm_since, Instant now);
+
 // Operations that still time out at the deadline, while all others succeed quickly, violate
 // "recovery" or get a warning. REQUIRES: the scenario sets `expect.recovers_within`.
 void judge_unanswered(const Scenario& scenario, const std::vector<HistoryOperation>& history,

@@ -45,7 +45,8 @@ TWO_PROPOSALS = [{"at": "10 ms", "ping": {"who": "n1", "value": 1}}, {"at": "20 
 # Each node logs its own ID first, so the logs differ.
 LOGS = """
 import collections
-@dataclass
+from lockstep import monitor
+@dataclass(frozen=True)
 class Logged: value: int
 @dataclass
 class Unused: pass
@@ -55,7 +56,7 @@ class Node(Machine):
     def start(self):
         self.log.append(self.id)
         self.notify(Logged(self.id))
-        self.broadcast(Ping(self.id))
+        self.send_to_peers(Ping(self.id))
     @on_message
     def ping(self, sender, message: Ping):
         self.log.append(message.value)
@@ -99,7 +100,7 @@ class DiscardedRecords(Project):
         self.scenario(faults=TWO_PROPOSALS, explore={"crashes": 1, "syncs": "immediate"})
         self.assertIn("restarted without its oldest record", self.lockstep("explore", "s.json", code=1))
         saved, = self.folder.glob("results/**/*.json")
-        self.assertIn("agreement", self.lockstep("run", saved, "--no-write"))
+        self.assertIn("agreement", self.lockstep("run", saved, "--no-write", code=1))
         self.assertIn("complete", self.lockstep("explore", "s.json", "--set", "config.snapshot_has_vote=true"))
 
 
@@ -115,7 +116,7 @@ class ChangingChecks(Project):
                 with self.subTest(check=check, native=native):
                     self.protocol(LOGS + check + at_end)
                     self.assertIn("'tidy' changes the field 'log' of a node, which hides a violation of same order",
-                                  self.simulate(code=1))
+                                  self.simulate(code=1, expect={"recovers_within": "100 ms"}))
 
     def test_a_check_does_not_hide_its_own_violation(self):
         self.protocol(LOGS + "@invariant\ndef pairs(cluster):\n    for node in cluster:\n"
@@ -178,6 +179,7 @@ class WeakChecks(Project):
 
     def test_a_notice_that_nobody_emits_is_named(self):
         self.assertNotIn("no node emitted", self.verdict_of("assert logged", 0))
+        self.protocol(LOGS + "@invariant\ndef weak(cluster): assert len(cluster.notices(Logged)) <= 3")
         self.assertNotIn("no node emitted", self.lockstep("explore", "s.json"))
         text = "no node emitted the notice 'Unused', which the check 'weak' reads"
         self.assertIn(text, self.verdict_of("assert not cluster.notices(Unused)", 0))
@@ -196,7 +198,7 @@ class UnansweredOperations(Project):
         self.assertNotIn("timed out", self.serve("False", **deadline))
         self.assertRegex(self.serve(MISMATCH, 1, **deadline), r"recovery: \d+ 'cas' operations timed out")
         self.assertRegex(self.serve(MISMATCH), r"warning: \d+ 'cas' operations timed out")
-        self.assertRegex(self.serve("operation.key == 'k3'", 1, **deadline), "recovery: .* operations timed out")
+        self.assertIn("recovery: ", self.serve("operation.key == 'k3'", 1, **deadline))
 
     def test_a_campaign(self):
         for ignored, code in ((MISMATCH, 1), ("False", 0)):

@@ -15,6 +15,7 @@
 #include "sim/world/idle_remarks.hpp"
 #include "sim/world/relapse.hpp"
 #include "sim/world/stalls.hpp"
+#include "sim/world/unanswered.hpp"
 #include "sim/world/verdict.hpp"
 
 namespace lockstep::sim {
@@ -52,7 +53,9 @@ bool RunState::awaits_operations() const {
     return false;
   const Duration wait = *scenario.until.recovered_for;
   const auto stalls = find_stalls(scenario, load.history(), recovery.calm_since, now, wait / 2);
-  if (std::ranges::none_of(stalls, &Stall::lasts)) return false;
+  if (std::ranges::none_of(stalls, &Stall::lasts) &&
+      !may_ignore_operations(scenario, load.history(), recovery.calm_since, now))
+    return false;
   awaited_until = now + std::max(wait, *scenario.expect.recovers_within / 10);
   return true;
 }

@@ -18,6 +18,7 @@ class Guard:
 
     def __init__(self, effort: int) -> None:
         self.effort = effort
+        self.memory: set[str] = set()  # the attributes that checks have added to machines for their own use
         self.changes: dict[str, Change] = {}  # by check
         self.shares: dict[str, int] = {}  # by check: its part of the effort, so that no check takes all samples
 
@@ -26,7 +27,7 @@ class Guard:
         return functools.partial(self.call, name, check)
 
     def snapshot(self, cluster: Cluster[Any]) -> Snapshot:
-        snapshot = Snapshot(cluster, cluster._session.notices.values())
+        snapshot = Snapshot(cluster, cluster._session.notices.values(), self.memory)
         self.effort -= snapshot.effort
         return snapshot
 
@@ -43,6 +44,7 @@ class Guard:
         try:
             return check(cluster)
         finally:
+            self.memory |= snapshot.added_attributes()
             self.note(name, snapshot.change())
 
     def report(self) -> list[Json]:
@@ -68,6 +70,7 @@ class UndoingGuard(Guard):
             return None
         finally:
             if snapshot:
+                self.memory |= snapshot.added_attributes()
                 snapshot.restore()
 
 
@@ -95,6 +98,7 @@ class SearchGuard(Guard):
         try:
             return check(cluster)
         finally:
+            self.memory |= snapshot.added_attributes()
             if (change := snapshot.change()) and not change.only_fills_in:
                 snapshot.restore()
                 self.note(name, change)

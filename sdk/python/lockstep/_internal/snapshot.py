@@ -76,10 +76,12 @@ class _Dict(_Sequence):
 
 
 class _Attributes(_Sequence):
-    """An attribute that a check adds is the check's own memory. One that was None is a cache."""
+    """An attribute that was None is a cache. A new one, and those in `ignored`, do not count."""
 
-    def __init__(self, live: Any) -> None:
+    def __init__(self, live: Any, ignored: Iterable[str] = ()) -> None:
         self.live, self.before = live, self.attributes_of(live)
+        for name in ignored:
+            self.before.pop(name, None)
         self.values = list(self.before.values())
 
     @staticmethod
@@ -117,12 +119,14 @@ def _parts_of(kind: Any) -> tuple[type[_Sequence], ...]:
 class Snapshot:
     """Holds the objects themselves, so it works for objects that cannot be copied. It cannot see into compiled ones."""
 
-    def __init__(self, machines: Iterable[Any], notices: Iterable[Any]) -> None:
+    def __init__(self, machines: Iterable[Any], notices: Iterable[Any], ignored: Iterable[str]) -> None:
+        self.machines: list[_Attributes] = []
         self.parts: list[tuple[str, _Sequence]] = []
         self.effort = 0
         self.seen: set[int] = set()
         for machine in machines:
-            own = _Attributes(machine)
+            own = _Attributes(machine, ignored)
+            self.machines.append(own)
             self.seen.add(id(machine))
             self.parts.append(("", own))
             self.effort += _EFFORT_OF_OBJECT + len(own.values)
@@ -144,6 +148,9 @@ class Snapshot:
                 self.effort += _EFFORT_OF_OBJECT + len(values)
                 if not _PLAIN.issuperset(map(type, values)):
                     pending += [one for one in values if type(one) not in _PLAIN]
+
+    def added_attributes(self) -> set[str]:
+        return {name for own in self.machines for name in vars(own.live).keys() - own.before.keys()}
 
     def change(self) -> Change | None:
         """Prefers a change that does more than fill in a value."""
