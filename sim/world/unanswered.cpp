@@ -100,15 +100,17 @@ bool timeouts_are_alike(OperationSpan operations,
   return std::pow(share, static_cast<double>(timeouts.size() - 1)) < 1e-6;
 }
 
-// A run may end at its deadline. The timeouts then count as lasting if the time since the last one
-// is within `margin`, and no longer than an earlier pause between them.
-bool last_until(const std::vector<const HistoryOperation*>& timeouts, Instant deadline,
-                Duration margin) {
-  Duration longest_pause;
-  for (std::size_t i = 1; i < timeouts.size(); ++i)
-    longest_pause = std::max(longest_pause, timeouts[i]->invoked - timeouts[i - 1]->invoked);
-  return !timeouts.empty() &&
-         deadline - timeouts.back()->returned <= std::min(longest_pause, margin);
+// Whether most timeouts were followed by a success of the same kind and key before the next one.
+// The service had then recovered, and still ignored operations.
+bool alternate_with_successes(const std::vector<const HistoryOperation*>& timeouts) {
+  std::size_t followed = 0;
+  for (std::size_t i = 1; i < timeouts.size(); ++i) {
+    const HistoryOperation& failed = *timeouts[i - 1];
+    followed += std::any_of(&failed, timeouts[i], [&](const HistoryOperation& one) {
+      return has_succeeded(one) && one.verb == failed.verb && one.key == failed.key;
+    });
+  }
+  return 2 * followed > timeouts.size();
 }
 
 std::string timeouts_text(const std::vector<const HistoryOperation*>& timeouts) {
@@ -189,17 +191,18 @@ void judge_unanswered(const Scenario& scenario, const std::vector<HistoryOperati
   for (const HistoryOperation& one : operations) {
     if (has_timed_out(scenario, one)) timeouts.push_back(&one);
   }
-  if (conditions.ended - quiet_since < bound ||
-      !last_until(timeouts, quiet_since + bound, bound / 4) ||
-      count_lone_timeouts(scenario, operations) < least_lone_timeouts)
+  if (count_lone_timeouts(scenario, operations) < least_lone_timeouts) return;
+  const bool is_late = timeouts.back()->returned - quiet_since > bound;
+  if (!must_answer_everything(scenario) || !timeouts_are_alike(operations, timeouts) ||
+      !(is_late || alternate_with_successes(timeouts))) {
+    if (is_late) remark_on_timeouts(timeouts, remarks);
     return;
-  if (!must_answer_everything(scenario) || !timeouts_are_alike(operations, timeouts))
-    return remark_on_timeouts(timeouts, remarks);
+  }
   violations.push_back(
       {"recovery",
        fmt::format("{}, the last at {}, while all other operations were answered quickly and no "
-                   "fault was active; the limit is {}",
-                   timeouts_text(timeouts), to_text(timeouts.back()->returned), to_text(bound)),
+                   "fault was active",
+                   timeouts_text(timeouts), to_text(timeouts.back()->returned)),
        nobody, conditions.ended});
 }
 

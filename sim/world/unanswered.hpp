@@ -30,7 +30,7 @@ void remark_on_failed_operations(const Scenario& scenario,
                                          const std::vector<HistoryOperation>& history,
                                          Instant calm_since, Instant now);
 
-// Operations that still time out at the deadline, while all others succeed quickly, violate
+// Operations that keep timing out after the last fault, while all others succeed quickly, violate
 // "recovery" or get a warning. REQUIRES: the scenario sets `expect.recovers_within`.
 void judge_unanswered(const Scenario& scenario, const std::vector<HistoryOperation>& history,
                       const FinalConditions& conditions, std::vector<Violation>& violations,
