@@ -201,9 +201,11 @@ class UnansweredOperations(Project):
         self.assertIn("recovery: ", self.serve("operation.key == 'k3'", 1, **deadline))
 
     def test_a_campaign(self):
-        for ignored, code in ((MISMATCH, 1), ("False", 0)):
-            self.protocol(STORE % ignored)
-            self.lockstep("fuzz", "p.py", "--seeds", "1..300", "--strict", "--stop-at", "1", "--no-write", code=code)
+        campaign = ["fuzz", "p.py", "--seeds", "1..300", "--strict", "--no-write"]
+        self.protocol(STORE % MISMATCH)
+        self.assertIn("'cas with a mismatch'", self.lockstep(*campaign, code=2))
+        self.protocol(STORE % "False")
+        self.lockstep(*campaign)
 
 
 if __name__ == "__main__":

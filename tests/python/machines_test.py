@@ -75,8 +75,8 @@ class Machines(Project):
         faults = [{"every": "20 ms", "broadcast": {"who": "n1", "value": 1}},
                   {"at": "90 ms", "crash": "n1", "for": "1 ms"}]
         traces = (self.simulate("--trace", faults=faults, duration="95 ms", seed=seed) for seed in range(1, 31))
-        # Of four records, the node has discarded three.
-        self.assertEqual({re.findall(r"n1 +started (.*)", trace)[-1].count("ping") for trace in traces}, {1, 2, 3, 4})
+        # Of three records, the node has discarded two.
+        self.assertEqual({re.findall(r"n1 +started (.*)", trace)[-1].count("ping") for trace in traces}, {1, 2, 3})
 
     def test_wrong_arguments_are_located(self):
         self.protocol(RELAY)

@@ -75,6 +75,15 @@ Json NeverSeen::seen_in(const Scenario& scenario, const Outcome& outcome,
     deadlines.emplace_back("progress");
   std::map<std::string, std::uint64_t> attempts;
   std::set<std::string> successes;
+  // A service may ignore each failed comparison. Any unanswered compare-and-swap could be one.
+  for (const HistoryOperation& operation : outcome.history) {
+    if (!operation.is("cas") || !scenario.format->definition) continue;
+    const char* const kind = "cas with a mismatch";
+    const bool is_answered = operation.outcome == HistoryOperation::Outcome::ok;
+    if (is_answered && !operation.swapped) successes.insert(kind);
+    if (operation.outcome == HistoryOperation::Outcome::unknown && !operation.reason.empty())
+      ++attempts[kind];
+  }
   for (const auto* history : {&outcome.history, &outcome.node_history}) {
     for (const HistoryOperation& operation : *history) {
       if (operation.reason != "never sent") ++attempts[operation.verb];
