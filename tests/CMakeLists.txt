@@ -218,6 +218,8 @@ foreach(script agree constant ping platforms reordering storm)
 endforeach()
 simulator_test(cli default cli/cli.py)
 simulator_test(cli.transcripts default cli/transcripts_test.py PACKAGES plot)
+simulator_test(rules.table default rules/table_test.py)
+simulator_test(rules.premises default python/premises_test.py)
 simulator_test(python.answer default python/answer_test.py)
 lockstep_test(demo default RUN cli/demo_test.py $<TARGET_FILE:lockstep>
               BUILDS lockstep lockstep-run lockstep-run-raft lockstep-run-hosted lockstep-fuzz lockstep-engine)

@@ -207,10 +207,21 @@ void ProcessWorld::list_checks(sim::Outcome& outcome) const {
   sim::list_declared_checks(scenario_, {.liveness = had_time},
                             stopped_early_ ? sim::RunEnding::stopped : sim::RunEnding::complete,
                             outcome);
+  outcome.signs.add_operations(outcome.history);
   for (const std::string& rule : scenario_.format->rules) {
-    if (rule != "recovery" && !protocol_->rules().contains(rule) &&
-        outcome.checks.entries().contains(rule))
-      outcome.checks.skipped(rule, "lockstepd does not show its steps", "use --node generic");
+    if (sim::has_timing(rule, sim::RuleTiming::recovery) || protocol_->rules().contains(rule) ||
+        !outcome.checks.entries().contains(rule))
+      continue;
+    outcome.checks.skipped(rule, "lockstepd does not show its steps", "use --node generic");
+    // The rule stays in the list if its premise may have occurred unseen.
+    const sim::RuleSpec* const spec = sim::find_rule(*scenario_.format, rule);
+    if (spec == nullptr) continue;
+    for (const std::string_view sign : spec->premise.signs) {
+      const bool is_condition = std::ranges::count(scenario_.format->witnesses, sign) > 0;
+      const bool is_measured = !std::isnan(outcome.find_figure(sign).value_or(std::nan("")));
+      if (is_condition ? protocol_->unknowable().contains(sign) : !is_measured)
+        outcome.signs.expect(sign);
+    }
   }
   for (const auto& [name, limit] : expect.claims.figures) {
     if (protocol_->unmeasured().contains(name))

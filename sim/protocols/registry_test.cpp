@@ -66,7 +66,7 @@ TEST_CASE("the schema knows each protocol with its witnesses and rules, and no o
 TEST_CASE(
     "the pages of scenario files and of protocols name each protocol, and its verbs, witnesses "
     "and rules") {
-  std::string pages = text_of("docs/reference/scenarios.md");
+  std::string pages = text_of("docs/reference/scenarios.md") + text_of("docs/reference/rules.md");
   for (const auto& page : std::filesystem::directory_iterator("docs/protocols")) {
     pages += text_of(page.path().c_str());
   }

@@ -11,6 +11,7 @@
 #include "sim/scenario/figures.hpp"
 #include "sim/scenario/message_format.hpp"
 #include "sim/scenario/reader.hpp"
+#include "sim/scenario/rule_table.hpp"
 
 namespace lockstep::byzantine {
 struct Declaration;
@@ -50,7 +51,7 @@ struct ProtocolFormat {
   std::vector<MessageFormat> messages;  // what nodes say to one another; messages_of() makes them
   std::vector<std::string> operations;  // workload mix and script: "put"
   std::vector<std::string> witnesses;   // expect.sometimes
-  std::vector<std::string> rules;       // expect.violates
+  std::vector<std::string> rules = {};  // expect.violates
   std::vector<std::string> other_roles = {};  // that nodes can have, besides the targets
   std::string verb_with_to = {};  // may name a second node, and then is told as "verb 3"
   std::vector<std::string> server_keys = {};  // of config, in which nodes may differ
@@ -69,6 +70,8 @@ struct ProtocolFormat {
   std::vector<std::string> imports = {};
   // Set by byzantine::attach (sim/world/byzantine/declaration.hpp).
   std::shared_ptr<const byzantine::Declaration> byzantine = {};
+  // Describes `rules`, or some of them. add_rules() fills both, and `liveness_rules`.
+  RuleTable rule_table = {};
 };
 
 // By that word or by one of its own (`plays`).

@@ -30,9 +30,7 @@ std::string why_not_ignorable(const ProtocolFormat& format, const std::string& r
   if (!rules_matching(format, rule).empty()) return {};
   if (std::find(format.rules.begin(), format.rules.end(), rule) == format.rules.end())
     return format.name + " has no rule " + in_quotes(rule) + "; " + suggestion(rule, format.rules);
-  const bool ends_run = rule == "internal check" || rule == "machine failure" ||
-                        rule == "message storm" || rule == "malformed reply" ||
-                        format.name == "maelstrom" ||
+  const bool ends_run = has_timing(rule, RuleTiming::guard) || format.name == "maelstrom" ||
                         (runs_programs(format) && (rule == "server stuck" || rule == "restart"));
   if (!ends_run) return {};
   return in_quotes(rule) + " cannot be ignored, because its violation ends the run; leave it out";

@@ -12,6 +12,7 @@
 
 #include "core/text/one_line.hpp"
 #include "sim/check/judging/evidence.hpp"
+#include "sim/scenario/rule_table.hpp"
 
 namespace lockstep::sim {
 
@@ -107,6 +108,15 @@ std::string CheckList::text(bool partly) const {
 }
 
 std::string CheckList::strict_objection() const {
+  if (std::string objection = unjudged_objection(); !objection.empty()) return objection;
+  for (const auto& [name, entry] : entries_) {
+    if (entry.judged > 0 && !has_timing(name, RuleTiming::automatic)) return {};
+  }
+  return "strict mode requires at least one check, but the protocol and the scenario had none to "
+         "judge; declare an invariant, or add a workload or an assertion";
+}
+
+std::string CheckList::unjudged_objection() const {
   std::vector<std::string> names;
   for (const auto& [name, entry] : entries_) {
     if (entry.judged == 0 && !entry.waived) names.push_back(text::one_line(name));

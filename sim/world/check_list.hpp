@@ -38,8 +38,11 @@ class CheckList {
   [[nodiscard]] std::string judged_line() const;
   // That line and the warnings.
   [[nodiscard]] std::string text(bool partly = true) const;
-  // Why strict mode does not accept a pass; empty if it does.
+  // Why strict mode does not accept a pass; empty if it does. It requires every listed check, and
+  // at least one besides those that Lockstep adds by itself.
   [[nodiscard]] std::string strict_objection() const;
+  // Only the first of these requirements, for a command that has judged something else.
+  [[nodiscard]] std::string unjudged_objection() const;
 
   [[nodiscard]] nlohmann::ordered_json json() const;
   [[nodiscard]] static CheckList from_json(const nlohmann::ordered_json& json);

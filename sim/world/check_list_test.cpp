@@ -31,5 +31,16 @@ TEST_CASE("a list of checks adds up in any order, and survives JSON") {
   CHECK(sum.strict_objection().empty());
 }
 
+TEST_CASE("strict mode requires a check that somebody has asked for") {
+  CheckList checks;
+  CHECK(checks.strict_objection().starts_with("strict mode requires at least one check"));
+  checks.waived("agreement", "expect.ignore");
+  checks.judged("shared state");
+  CHECK(checks.strict_objection().starts_with("strict mode requires at least one check"));
+  CHECK(checks.unjudged_objection().empty());
+  checks.judged("expect.figures");
+  CHECK(checks.strict_objection().empty());
+}
+
 }  // namespace
 }  // namespace lockstep::sim

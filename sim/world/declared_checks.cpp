@@ -22,23 +22,24 @@ class RuleLister {
 
   void list(const std::string& rule) {
     const Expect& expect = scenario_.expect;
-    if (std::ranges::count(format_.liveness_rules, rule) > 0)
-      return list_quiet(rule, quiet_.liveness);
-    if (rule == "steady leader" || rule == "follower left behind") {
-      if (expect.steady)
-        list_quiet(rule, rule == "steady leader" ? quiet_.steady_leader : quiet_.stragglers);
-    } else if (rule == "recovery") {
+    const RuleTiming timing = timing_of(rule);
+    if (timing == RuleTiming::quiet) {
+      list_quiet(rule, quiet_.liveness);
+    } else if (timing == RuleTiming::steady_leader) {
+      if (expect.steady) list_quiet(rule, quiet_.steady_leader);
+    } else if (timing == RuleTiming::stragglers) {
+      if (expect.steady) list_quiet(rule, quiet_.stragglers);
+    } else if (timing == RuleTiming::recovery) {
       if (expect.recovers_within && !skip_if_cut_short(rule)) checks_.judged(rule);
-    } else if (rule == "progress" && format_.byzantine) {
+    } else if (timing == RuleTiming::progress && format_.byzantine) {
       list_progress(rule);
-    } else if (rule == "linearizability" && format_.has_clients) {
+    } else if (timing == RuleTiming::history && format_.has_clients) {
       // Whoever checks a history lists this rule. Without clients, nobody has asked for it.
       if (scenario_.workload.clients > 0) list_linearizability(false, false, false, checks_);
     } else if (outcome_.steps == outcome_.client_steps &&
                (outcome_.steps > 0 || outcome_.history.empty())) {
       checks_.skipped(rule, "no node took a step", "remove a node from 'down'");
-    } else if (outcome_.decisions == 0U &&
-               (rule == "agreement" || rule == "integrity" || rule == "validity")) {
+    } else if (outcome_.decisions == 0U && timing == RuleTiming::decisions) {
       checks_.skipped(rule, no_decision_reason, no_decision_remedy);
     } else {
       checks_.judged(rule);
@@ -50,7 +51,8 @@ class RuleLister {
     if (ending_ != RunEnding::scheduled && !scenario_.expect.recovers_within)
       return checks_.skipped(rule, "the scenario sets no deadline", "set expect.recovers_within");
     if (skip_if_cut_short(rule)) return;
-    if (rule == "follower left behind" && quiet_.steady_leader && scenario_.workload.clients == 0) {
+    if (timing_of(rule) == RuleTiming::stragglers && quiet_.steady_leader &&
+        scenario_.workload.clients == 0) {
       return checks_.skipped(rule, "no client wrote after the cluster had recovered",
                              "add a workload");
     }
@@ -60,6 +62,12 @@ class RuleLister {
   }
 
  private:
+  [[nodiscard]] RuleTiming timing_of(const std::string& rule) const {
+    if (std::ranges::count(format_.liveness_rules, rule) > 0) return RuleTiming::quiet;
+    const RuleSpec* const general = find_general_rule(rule);
+    return general != nullptr ? general->timing : RuleTiming::steps;
+  }
+
   bool skip_if_cut_short(const std::string& rule) {
     if (ending_ == RunEnding::scheduled) {
       checks_.skipped(rule, "the run follows a schedule", "run the scenario without 'schedule'");
@@ -114,12 +122,31 @@ void correct_reason_of_linearizability(Outcome& outcome) {
       "add reads and writes to workload.mix, or set expect.linearizable to false");
 }
 
+PremiseSigns signs_of(const Scenario& scenario, const Outcome& outcome) {
+  PremiseSigns signs = outcome.signs;
+  for (const std::string& witness : outcome.witnesses) signs.add(witness);
+  signs.add_metrics(outcome.figures);
+  signs.add(decision_sign, outcome.decisions.value_or(0) > 0);
+  for (const Fault& fault : scenario.faults) {
+    if (const auto* order = std::get_if<Tell>(&fault.action)) signs.expect(order->verb);
+  }
+  return signs;
+}
+
+// A violation shows that its rule was checked, whatever the signs say.
+void keep_exercised_rules(const Scenario& scenario, Outcome& outcome) {
+  std::vector<std::string> violated;
+  for (const Violation& violation : outcome.violations) {
+    if (outcome.checks.entries().contains(violation.rule)) violated.push_back(violation.rule);
+  }
+  if (scenario.format != nullptr && !scenario.format->rule_table.empty())
+    require_premises(*scenario.format, signs_of(scenario, outcome), outcome.checks);
+  for (const std::string& rule : violated) outcome.checks.judged(rule);
+}
+
 }  // namespace
 
-bool is_guard(std::string_view rule) {
-  return rule == "internal check" || rule == "machine failure" || rule == "message storm" ||
-         rule == "malformed reply";
-}
+bool is_guard(std::string_view rule) { return has_timing(rule, RuleTiming::guard); }
 
 void list_declared_checks(const Scenario& scenario, const QuietChecks& quiet, RunEnding ending,
                           Outcome& outcome) {
@@ -140,9 +167,7 @@ void waive_checks(const Scenario& scenario, CheckList& checks) {
 }
 
 void conclude_checks(const Scenario& scenario, Outcome& outcome) {
-  for (const Violation& violation : outcome.violations) {
-    if (outcome.checks.entries().contains(violation.rule)) outcome.checks.judged(violation.rule);
-  }
+  keep_exercised_rules(scenario, outcome);
   waive_checks(scenario, outcome.checks);
   conclude_remarks(outcome);
   for (std::string& line : outcome.checks.warnings()) {

@@ -26,7 +26,8 @@ void list_declared_checks(const Scenario& scenario, const QuietChecks& quiet, Ru
 // Marks the checks that the scenario switches off.
 void waive_checks(const Scenario& scenario, CheckList& checks);
 
-// The last step of a run: adds the list's warnings to the reasons, and applies `expect.strict`.
+// The last step of a run: keeps only the rules whose premises occurred, adds the list's warnings to
+// the reasons, and applies `expect.strict`.
 void conclude_checks(const Scenario& scenario, Outcome& outcome);
 
 }  // namespace lockstep::sim

@@ -16,6 +16,7 @@
 #include "sim/world/byzantine/engine.hpp"
 #include "sim/world/encoded_machine.hpp"
 #include "sim/world/faults/links.hpp"
+#include "sim/world/premise_signs.hpp"
 #include "sim/world/trace/step.hpp"
 
 namespace lockstep::sim {
@@ -76,6 +77,8 @@ class Checker {
                               const std::vector<EndpointSet>& groups) {
     finished(now, machines, groups);
   }
+
+  virtual void add_signs(PremiseSigns& /*signs*/) const {}
 };
 
 struct NodeSnapshot {

@@ -228,13 +228,17 @@ LOCKSTEP_HOOK(
     checked_rules, "a Watch::checked_rules() const that is not inherited",
     requires std::same_as<decltype(&P::Watch::checked_rules), OwnRules<typename P::Watch>>);
 
-// Corrects the run's list of checks, in which every rule of the format counts as judged: removes
-// the rules that do not apply to the scenario, and marks those that the checker left out. P::hooks
-// does not list this hook, because protocols inherit it from the checkers of the built-in
-// protocols.
+// Corrects the run's list of checks: marks the rules that the checker left out, and removes those
+// that do not apply to the scenario. P::hooks lists neither this hook nor the next, because
+// protocols inherit them from the checkers of the built-in protocols.
 template <class P>
 concept list_checks = requires {
   &P::Watch::list_checks;
+};
+// Adds signs for the premises in the format's table of rules (premise_signs.hpp).
+template <class P>
+concept add_signs = requires {
+  &P::Watch::add_signs;
 };
 
 // When the cluster serves (serving.hpp). The simulator asks again after a fault, a start or a

@@ -13,6 +13,7 @@
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/check_list.hpp"
 #include "sim/world/message_account.hpp"
+#include "sim/world/premise_signs.hpp"
 #include "sim/world/remarks.hpp"
 #include "sim/world/trace/step.hpp"
 
@@ -79,6 +80,7 @@ struct Outcome {
   // The figures that include an interval or an operation that was still open at the end of the run.
   // Their true values may be higher, so they satisfy no upper limit.
   std::vector<std::string> lower_bounds = {};
+  PremiseSigns signs = {};  // besides the coverage conditions and the metrics
 
   [[nodiscard]] std::optional<double> find_figure(std::string_view name) const;
   [[nodiscard]] double figure(std::string_view name) const;  // asserts that there is one

@@ -11,6 +11,7 @@
 #include "sim/search/explore/cycles.hpp"
 #include "sim/search/fuzz/anchor.hpp"
 #include "sim/search/fuzz/pretty.hpp"
+#include "sim/world/rule_descriptions.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -175,7 +176,7 @@ Json summarise_search(const Scenario& scenario, const explore::Report& report,
                {"fairness", on_cycles.empty() ? "" : fairness},
                {"checked_in_part", report.rules.partly},
                {"not_checked", report.unchecked},
-               {"checks", report.checks.json()},
+               {"checks", described_checks(report.checks, {scenario.format})},
                {"check_warnings", report.checks.warnings()},
                {"ignored", ignored_rules(scenario)},
                {"witnesses", std::vector(report.witnesses.begin(), report.witnesses.end())},

@@ -428,7 +428,8 @@ Word fuzz_word() {
       "--shrink-seconds N", within(flags.shrink_seconds, 0, 86'400),
       "shrink the first violation of each rule for this long, and explain it; 0 does neither");
   word.flag("--verbose", flags.verbose,
-            "also list the injected faults, the coverage conditions and the strategies");
+            "also list the injected faults, the coverage conditions, the strategies and what each "
+            "rule requires");
   word.flag("--strict", flags.strict, "exit 2 if a declared check was never judged");
   word.flag("--junit FILE", flags.junit, "also write a JUnit XML report");
   word.flag("--json", flags.json, "print only one JSON object");

@@ -19,6 +19,7 @@
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/world/registry.hpp"
+#include "sim/world/rule_descriptions.hpp"
 #include "sim/world/run_remarks.hpp"
 
 namespace lockstep::sim {
@@ -137,7 +138,7 @@ Json CampaignSummary::json() const {
   Json out{{"protocol", plan.protocol},
            {"verdict", campaign_verdict(plan, result)},
            {"judged", result.judged.json()},
-           {"checks", result.checks.json()},
+           {"checks", described_checks(result.checks, {&protocol_named(plan.protocol).format})},
            {"check_warnings", result.checks.warnings(!plan.programs.empty())},
            {"first_seed", plan.first},
            {"last_seed", result.last_seed.value_or(plan.first)},
@@ -180,6 +181,7 @@ std::string CampaignSummary::text(bool verbose) const {
   const Json strategies = strategy_report(plan, result);
   if (verbose) out += used_strategies_text(strategies);
   if (verbose || result.findings == 0) out += skipped_strategies_text(strategies);
+  if (verbose) out += rule_sentences(result.checks, {&protocol_named(plan.protocol).format});
   out += crash_point_text(crash_point_coverage(plan, result));
   out += idle_faults_text(plan, result);
   for (const auto& [fingerprint, times] : findings.times) {

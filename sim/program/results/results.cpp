@@ -28,6 +28,7 @@
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/world/evidence.hpp"
 #include "sim/world/faults/targets.hpp"
+#include "sim/world/rule_descriptions.hpp"
 #include "sim/world/trace/json_text.hpp"
 #include "sim/world/trace/ndjson.hpp"
 #include "sim/world/trace/program_events.hpp"
@@ -170,11 +171,14 @@ nlohmann::ordered_json summary_json(const RunRecord& record) {
   const Outcome& outcome = *record.outcome;
   nlohmann::ordered_json figures = nlohmann::ordered_json::object();
   for (const auto& [name, value] : outcome.figures) figures[name] = number_or_null(value);
+  nlohmann::ordered_json violations = violations_json(outcome);
+  for (auto& one : violations)
+    describe_rule(one.at("rule").get<std::string>(), {record.scenario->format}, one);
   return {{"verdict", name_of(outcome.verdict)},
           {"digest", digest_json(outcome)},
           {"seed", record.scenario->seed},
           {"fabric", record.fabric},
-          {"violations", violations_json(outcome)},
+          {"violations", violations},
           {"figures", figures},
           {"lower_bounds", outcome.lower_bounds},
           {"reasons", outcome.reasons},
@@ -182,7 +186,7 @@ nlohmann::ordered_json summary_json(const RunRecord& record) {
           {"witnesses", outcome.witnesses},
           {"steps", outcome.steps},
           {"judged", evidence_of(outcome).json()},
-          {"checks", outcome.checks.json()},
+          {"checks", described_checks(outcome.checks, {record.scenario->format})},
           {"check_warnings", outcome.checks.warnings()},
           {"messages", messages_json(outcome.messages)},
           {"bottleneck", bottleneck_json(outcome)},

@@ -33,6 +33,7 @@
 #include "sim/scenario/program_files.hpp"
 #include "sim/world/declared_checks.hpp"
 #include "sim/world/evidence.hpp"
+#include "sim/world/rule_descriptions.hpp"
 #include "sim/world/run_remarks.hpp"
 #include "sim/world/trace/json_text.hpp"
 #include "sim/world/trace/story.hpp"
@@ -50,6 +51,7 @@ struct RunFlags : PlacementFlags {
   std::optional<std::uint64_t> shiviz_events, break_at;
   std::vector<std::string> more;  // the arguments after the first
   std::optional<std::string> junit;
+  bool verbose = false;
   unsigned jobs = 1;
   bool in_suite = false;  // this is one of several runs
   std::optional<std::uint64_t> sample_rows;
@@ -245,10 +247,15 @@ void keep_logs(const RunFlags& flags, const Scenario& scenario, const Recording&
 
 void print_story(const RunFlags& flags, const RunRecord& record, const std::string& path) {
   print_timeline(*record.scenario, *record.recording, *record.outcome);
+  if (flags.verbose) {
+    std::vector<std::string> violated;
+    for (const Violation& one : record.outcome->violations) violated.push_back(one.rule);
+    fmt::print("{}", rule_sentences(record.outcome->checks, {record.scenario->format}, violated));
+  }
   fmt::print("judged: {}\n", evidence_of(*record.outcome).text());
   fmt::print("{}", record.outcome->checks.judged_line());
   if (record.outcome->checks.entries().empty())
-    fmt::print("checked: nothing; the protocol and the scenario declare no checks\n");
+    fmt::print("checked: nothing; the protocol and the scenario declare no check that applies\n");
   fmt::print("{}", bottleneck_line(*record.scenario, *record.outcome));
   if (!path.empty()) fmt::print("report: {}/report.html\n", path);
   if (!record.recording->complete()) {
@@ -332,9 +339,10 @@ int run(const RunFlags& flags) {
 }
 
 int run_several(const RunFlags& flags) {
-  if (flags.trace || flags.break_at) {
+  if (flags.trace || flags.break_at || flags.verbose) {
+    const char* const other = flags.verbose ? "--verbose" : "--break-at";
     throw BadUsage(fmt::format("{} applies only to a single scenario file, without --junit",
-                               flags.trace ? "--trace" : "--break-at"));
+                               flags.trace ? "--trace" : other));
   }
   Suite suite{flags.more, flags.out, flags.junit, flags.jobs, flags.json, flags.quiet, {}};
   suite.paths.insert(suite.paths.begin(), flags.scenario.file);
@@ -366,6 +374,7 @@ RunFlags& add_common_flags(Word& word, const std::string& default_fabric) {
   word.flag("--sample-rows N", flags.sample_rows, "").hidden = true;
   word.flag("--json", flags.json, "print only one JSON object on stdout");
   word.flag("--quiet", flags.quiet, "print only the verdict");
+  word.flag("--verbose", flags.verbose, "also print what each rule requires");
   word.runs([&] {
     check_arguments(flags);
     check_placement(flags);

@@ -9,6 +9,9 @@
 #include "sim/program/words.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/scenario/suggest.hpp"
+#include "sim/world/registry.hpp"
+#include "sim/world/rule_descriptions.hpp"
 
 namespace lockstep::sim {
 namespace fs = std::filesystem;
@@ -50,14 +53,67 @@ int list(const std::string& folder) {
   return code;
 }
 
+struct ListFlags {
+  std::optional<std::string> folder, protocol;
+  bool rules = false, json = false;
+};
+
+Json rule_json(const ProtocolFormat& format, const std::string& name) {
+  Json item{{"name", name}};
+  describe_rule(name, {&format}, item);
+  if (const RuleSpec* const rule = find_rule(format, name)) {
+    item["premise"] = std::string(rule->premise.text);
+    item["general"] = !rule->needs_signs();
+  }
+  return item;
+}
+
+void print_rules(const ProtocolFormat& format) {
+  fmt::print("{}:\n", format.name);
+  for (const std::string& name : format.rules) {
+    const RuleSpec* const rule = find_rule(format, name);
+    fmt::print("{}", rule != nullptr ? rule_line(*rule) : "  " + name + "\n");
+  }
+}
+
+int list_rules(const ListFlags& flags) {
+  if (flags.folder) throw BadUsage("--rules takes no folder; choose a protocol with --protocol");
+  std::vector<std::string> names = protocol_names();
+  if (flags.protocol) {
+    if (std::ranges::count(names, *flags.protocol) == 0) {
+      throw BadUsage(fmt::format("--protocol: there is no protocol '{}'; {}", *flags.protocol,
+                                 suggestion(*flags.protocol, names)));
+    }
+    names = {*flags.protocol};
+  }
+  Json all = Json::object();
+  for (const std::string& name : names) {
+    const ProtocolFormat& format = format_named(name);
+    if (!flags.json) print_rules(format);
+    for (const std::string& rule : format.rules) all[name].push_back(rule_json(format, rule));
+  }
+  if (flags.json) fmt::print("{}\n", all.dump());
+  return exit_pass;
+}
+
 }  // namespace
 
 Word list_word() {
-  Word word("list", "List the scenarios in a folder and its subfolders, with their titles.");
-  auto& folder = word.keep<std::string>();
-  folder = "scenarios";
-  word.argument("[FOLDER]", folder, "folder to search (default: scenarios)");
-  word.runs([&] { return list(folder); });
+  Word word("list",
+            "List the scenarios in a folder and its subfolders, with their titles, or the rules of "
+            "the protocols.");
+  auto& flags = word.keep<ListFlags>();
+  word.argument("[FOLDER]", flags.folder, "folder to search (default: scenarios)");
+  word.flag("--rules", flags.rules, "list each protocol's rules, and what they require");
+  word.flag("--protocol NAME", flags.protocol,
+            "with --rules: list only the rules of this protocol");
+  word.flag("--json", flags.json, "with --rules: print one JSON object");
+  word.runs([&] {
+    if (flags.rules) return list_rules(flags);
+    if (flags.protocol || flags.json)
+      throw BadUsage("--protocol and --json apply only to the list of rules; add --rules");
+    return list(flags.folder.value_or("scenarios"));
+  });
   return word;
 }
 

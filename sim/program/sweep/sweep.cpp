@@ -187,8 +187,9 @@ Word sweep_word() {
             "sweep again");
   flags.scenario.add_strict_flag(word);
   word.flag("--quiet", flags.quiet, "print only the last line");
-  word.flag("--verbose", flags.verbose,
-            "print the mean and quantiles of every metric at each point");
+  word.flag(
+      "--verbose", flags.verbose,
+      "print the mean and quantiles of every metric at each point, and what each rule requires");
   list_first(word, {"--set", "--seed", "--jobs", "--out", "--strict", "--quiet", "--verbose",
                     "--afresh", "--status", "--json", "--on"});
   word.runs([&] { return sweep(flags); });

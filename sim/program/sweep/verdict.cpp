@@ -94,6 +94,8 @@ SweepVerdict sweep_verdict(const SweepWork& work, const std::string& runs,
   if (assertions.rows > 0) result.checks.list.judged("expect.sweep");
   result.runs = tally.runs;
   for (const Scenario& point : work.at_point) {
+    if (std::ranges::count(result.formats, point.format) == 0)
+      result.formats.push_back(point.format);
     for (const std::string& rule : ignored_rules(point)) result.ignored.insert(rule);
   }
   if (!tally.by_point.empty()) result.judged = total;
@@ -124,6 +126,7 @@ void SweepVerdict::print(bool quiet) const {
 Json SweepVerdict::json() const {
   Json members{{"verdict", name_of(verdict)}, {"judged", judged ? judged->json() : Json()}};
   members.update(checks.json());
+  members["checks"] = described_checks(checks.list, formats);
   members["check_warnings"] = checks.list.warnings();
   if (!reason.empty()) members["reason"] = reason;
   members["warnings"] = texts_of(checks.of_runs, Severity::warning);

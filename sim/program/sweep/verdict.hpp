@@ -9,6 +9,7 @@
 #include "sim/program/results/sweep/judged.hpp"
 #include "sim/program/sweep/work.hpp"
 #include "sim/world/evidence.hpp"
+#include "sim/world/rule_descriptions.hpp"
 
 namespace lockstep::sim {
 
@@ -23,6 +24,7 @@ struct SweepVerdict {
   std::set<std::string> ignored = {};    // rules, at any point
   std::uint64_t runs = 0;
   SweepChecks checks = {};
+  RuleSources formats = {};  // of the points
 
   void print(bool quiet) const;
   [[nodiscard]] Json json() const;

@@ -174,6 +174,7 @@ int finish(const SweepFlags& flags, const OpenedSweep& sweep, std::uint64_t not_
   if (!flags.quiet && flags.verbose) {
     print_points(points);
     fmt::print("{}", metrics_without_values(sweep.work.scenario, runs, points));
+    fmt::print("{}", rule_sentences(verdict.checks.list, verdict.formats));
   }
   if (!flags.quiet && !flags.verbose)
     fmt::print("{}", sweep_overview(sweep.work.scenario, runs, points));

@@ -99,7 +99,7 @@ quorum::Table promised_table(const Scenario& scenario) {
 
 ProtocolFormat advanced_bully_format() {
   using enum FigureKind;
-  return ProtocolFormat{
+  ProtocolFormat all{
       .name = "advanced_bully",
       .read_config = [](Reader& config, std::uint32_t nodes) { (void)read(config, nodes); },
       .read_setup = [](Reader& setup, std::uint32_t nodes) { (void)read_hospitals(setup, nodes); },
@@ -114,7 +114,7 @@ ProtocolFormat advanced_bully_format() {
           },
       .roles = {"coordinator", "follower"},
       .verbs = {"start_election", "hand_over", "act", "name_members", "checkpoint", "vote_twice",
- "act_large"},
+                "act_large"},
       .messages = messages_of<advanced_bully::Words<>>(),
       .operations = {},
       .witnesses = with_those_of_the_world(
@@ -122,33 +122,6 @@ ProtocolFormat advanced_bully_format() {
            "failure_predicted", "offender_found", "offender_struck", "action_taken",
            "token_refused", "members_changed", "records_released", "progress_despite_fault"},
           true),
-      .rules = {"one leader an epoch",
-                "vote changed",
-                "epoch goes back",
-                "older token accepted",
-                "trail broken",
-                "one coordinator",
-                "acts without quorum",
-                "everyone knows",
-                "leader without certificate",
-                "acts without lease",
-                "leases overlap",
-                "said before durable",
-                "token without office",
-                "token issued again",
-                "struck without proof",
-                "honest node struck",
-                "vote for unsupported score",
-                "suspects too early",
-                "successor unheard",
-                "configuration safety",
-                "released too early",
-                "no progress",
-                "stands with full disk",
-                "sends too much",
-                "recovery",
-                "steady leader",
-                "internal check"},
       .other_roles = {"electing", "waiting"},
       .server_keys = {"predicts", "hysteresis", "min_office", "lease"},
       .state = {{"term"}, {"leader", StateField::Kind::nodes}},
@@ -172,8 +145,9 @@ ProtocolFormat advanced_bully_format() {
                   {"recoveries_noted", count, "Audit trail entries that record a node as back up"},
                   {"longest_vacancy_ms", duration,
                    "Longest time without a running leader that reaches its quorum and may act, "
-                   "after the first such leader; the whole run if there was none"}},
-      .liveness_rules = {"one coordinator", "acts without quorum", "everyone knows"}};
+                   "after the first such leader; the whole run if there was none"}}};
+  add_rules(all, advanced_bully_rule_table());
+  return all;
 }
 
 }  // namespace lockstep::sim

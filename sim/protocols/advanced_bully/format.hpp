@@ -15,6 +15,7 @@ namespace lockstep::sim {
 // By which votes are to be counted: of a scenario that asks for no other, a byzantine quorum.
 [[nodiscard]] quorum::Table promised_table(const Scenario& scenario);
 [[nodiscard]] ProtocolFormat advanced_bully_format();
+[[nodiscard]] RuleTable advanced_bully_rule_table();
 // Of the nodes that `setup` names.
 [[nodiscard]] std::map<NodeId, bully::Hospital> first_hospitals(const Scenario& scenario);
 

@@ -147,16 +147,19 @@ void ProgressRule::list_checks(CheckList& checks) const {
     return checks.skipped(rule, "the requests end before the deadline of " + to_text(*period_),
                           "keep them going for longer");
   }
-  // Without a lasting fault, the rule "recovery" applies instead.
-  if (const Harms harms = harms_of(*scenario_); !harms.bad_disks && !harms.one_way) {
-    checks.remove(rule);
-  } else if (!is_asked_) {
+  if (!is_asked_) {
     checks.skipped(rule, "nothing is written while a fault lasts",
                    R"(add a fault such as {"every": "100ms", ")" + verb_ + R"(": "all"})");
   } else {
     checks.skipped(rule, "no deadline is known for these faults",
                    "leave a healthy quorum and a network without loss");
   }
+}
+
+// Without a lasting fault, the rule "recovery" applies instead.
+void ProgressRule::add_signs(PremiseSigns& signs) const {
+  const Harms harms = harms_of(*scenario_);
+  signs.add("lasting_fault", has_judged_ || period_ || harms.bad_disks || harms.one_way);
 }
 
 void draw_lasting_fault(Sketch& sketch, std::initializer_list<const char*> verbs, WriteOwed owed,

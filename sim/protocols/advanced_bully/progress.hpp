@@ -14,6 +14,7 @@
 #include "sim/check/history.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/check_list.hpp"
+#include "sim/world/premise_signs.hpp"
 #include "sim/world/random_faults/harms.hpp"
 #include "sim/world/random_faults/sketch.hpp"
 
@@ -45,6 +46,7 @@ class ProgressRule {
   // The scenario keeps asking every node to write.
   [[nodiscard]] bool is_asked() const { return is_asked_; }
   void list_checks(CheckList& checks) const;
+  void add_signs(PremiseSigns& signs) const;
 
  private:
   std::string verb_;

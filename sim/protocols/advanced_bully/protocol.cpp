@@ -95,6 +95,7 @@ class ElectionWatch {
     Seen& before = seen_[node.value() - 1];
     const Seen after{machine.role(), machine.leader(), machine.may_act(told_)};
     if (after.acts) {
+      signs_.add("lease_held");
       leases_.holds(now, node, machine.epoch(), *machine.lease_until() - told_,
                     rules_.violations());
     } else {
@@ -160,9 +161,12 @@ class ElectionWatch {
     if (resigned_ && now - *resigned_ < hand_over_) return;
     const std::vector<ElectionGroup> all = groups(now, cluster);
     rules_.judge_quiet(now, all);
+    note_groups(all);
     for (const ElectionGroup& group : all) judge_copying(now, group, cluster);
   }
-  void finished(Instant, const Cluster<AdvancedBully>&) {}
+  void finished(Instant now, const Cluster<AdvancedBully>& cluster) {
+    note_groups(groups(now, cluster));
+  }
 
   [[nodiscard]] std::optional<Instant> leader_since() const {
     return coordinators_ == 1 ? std::optional(since_) : std::nullopt;
@@ -221,6 +225,13 @@ class ElectionWatch {
                      "leave out those faults");
     }
   }
+  void add_signs(PremiseSigns& signs) const {
+    signs += signs_;
+    progress_.add_signs(signs);
+    std::vector<std::pair<std::string, double>> figures;  // a search has no metrics of its own
+    add_figures(figures);
+    signs.add_metrics(figures);
+  }
 
  private:
   struct Seen {
@@ -230,6 +241,19 @@ class ElectionWatch {
     friend bool operator==(const Seen&, const Seen&) = default;
   };
 
+  void note_groups(const std::vector<ElectionGroup>& all) {
+    for (const ElectionGroup& group : all)
+      signs_.add(group.elects ? "group_with_quorum" : "group_without_quorum",
+                 !group.members.empty());
+  }
+  void note_record(NodeId node, const advanced_bully::Record& record) {
+    if (const auto* voted = std::get_if<advanced_bully::Voted>(&record)) {
+      signs_.add("vote_cast");
+      signs_.add("vote_granted", voted->vote.ballot.claim.candidate != node);
+    } else if (const auto* action = std::get_if<fencing::Action>(&record)) {
+      signs_.add("large_value", action->value.size() >= 1024);
+    }
+  }
   void exempt(const std::vector<Target>& targets) {
     for (const Target& target : targets) {
       if (target.kind != Target::Kind::node) continue;
@@ -287,6 +311,7 @@ class ElectionWatch {
     if (const auto* persist = std::get_if<Persist<advanced_bully::Record>>(&effect)) {
       for (const auto& record : persist->records) {
         rules_.persisted(now, node, record);
+        note_record(node, record);
         actions_ += std::holds_alternative<fencing::Action>(record);
         struck_ += std::holds_alternative<advanced_bully::Struck>(record);
       }
@@ -355,6 +380,7 @@ class ElectionWatch {
   bool has_quorum_ = true;
   std::vector<Seen> seen_;
   ElectionNews news_;
+  PremiseSigns signs_;
   NodeId last_;
   Instant since_;
   int coordinators_ = 0;

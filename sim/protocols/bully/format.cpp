@@ -37,7 +37,7 @@ bully::Config bully_settings(const Scenario& scenario) {
 
 ProtocolFormat bully_format() {
   using enum FigureKind;
-  return ProtocolFormat{
+  ProtocolFormat all{
       .name = "bully",
       .read_config = [](Reader& config, std::uint32_t) { (void)read_bully_config(config); },
       .read_setup = [](Reader& setup, std::uint32_t) { setup.finish(); },
@@ -49,8 +49,6 @@ ProtocolFormat bully_format() {
       .operations = {},
       .witnesses = with_those_of_the_world(
           {"coordinator_changed", "two_coordinators", "election_restarted"}, false),
-      .rules = {"one coordinator", "highest coordinator", "everyone knows", "recovery",
-                "internal check"},
       .other_roles = {"electing", "waiting"},
       .server_keys = {"heartbeat", "heartbeat_timeout", "answer_timeout", "coordinator_timeout"},
       .state = {{"leader", StateField::Kind::nodes}},
@@ -59,8 +57,9 @@ ProtocolFormat bully_format() {
                   {"coordinator_changes", count, "Times that a different node became coordinator"},
                   {"last_coordinator_ms", instant,
                    "Time at which the last coordinator took over; no value if there was none",
-                   "last_coordinator_at_ms"}},
-      .liveness_rules = {"one coordinator", "highest coordinator", "everyone knows"}};
+                   "last_coordinator_at_ms"}}};
+  add_rules(all, bully_rule_table());
+  return all;
 }
 
 }  // namespace lockstep::sim

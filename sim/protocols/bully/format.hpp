@@ -7,6 +7,7 @@
 namespace lockstep::sim {
 
 [[nodiscard]] ProtocolFormat bully_format();
+[[nodiscard]] RuleTable bully_rule_table();
 
 [[nodiscard]] bully::Config read_bully_config(Reader& config);
 // From the text a Scenario keeps.

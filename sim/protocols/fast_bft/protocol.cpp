@@ -30,6 +30,14 @@ std::string leader_can_propose(const Cluster<Replica>& cluster) {
                 ": one value has a certificate, and another has f + 1 votes");
 }
 
+sim::RuleTable rule_table() {
+  using enum sim::RuleKind;
+  return {{"leader can propose",
+           liveness,
+           "The leader of a new view always finds a value that it may propose.",
+           {"view change", {"view_changed"}}}};
+}
+
 Protocol<Replica> define_protocol() {
   Protocol<Replica> protocol("fast_bft");
   protocol.optional_members<author::Has::config>();
@@ -48,6 +56,10 @@ Protocol<Replica> define_protocol() {
       return decided != nullptr && decided->fast == fast;
     });
   }
+  protocol.sometimes("view_changed", [](const Cluster<Replica>& cluster) {
+    const auto* in = std::get_if<Received<Message>>(&cluster.event);
+    return in != nullptr && std::holds_alternative<Status>(in->message);
+  });
   protocol.fuzzing().min_nodes = 4;
   protocol.fuzzing().timescale = milliseconds(100);
   return protocol;
@@ -61,7 +73,9 @@ namespace lockstep::sim {
 inline namespace built_in {
 
 Protocol fast_bft_protocol() {
-  return author::protocol_of(fast_bft::define_protocol().definition());
+  Protocol protocol = author::protocol_of(fast_bft::define_protocol().definition());
+  add_rules(protocol.format, fast_bft::rule_table());
+  return protocol;
 }
 
 }  // namespace built_in

@@ -32,6 +32,7 @@ class FloodFiles {
   void released(Instant now, NodeId node, RecordSeq below);
   [[nodiscard]] std::uint64_t finished() const { return finished_; }
   [[nodiscard]] std::uint64_t bytes() const { return bytes_; }  // of chunks that were kept
+  [[nodiscard]] bool has_records() const { return !disks_.empty(); }
   [[nodiscard]] bool resumed() const { return resumed_; }
   [[nodiscard]] std::vector<Violation>& violations() { return violations_; }
 

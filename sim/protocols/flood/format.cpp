@@ -166,7 +166,7 @@ std::string content_of(const FloodFile& file, std::uint64_t seed) {
 
 ProtocolFormat flood_format() {
   using enum FigureKind;
-  return ProtocolFormat{
+  ProtocolFormat all{
       .name = "flood",
       .read_config = [](Reader& config,
                         std::uint32_t nodes) { (void)read_settings(config, nodes); },
@@ -185,11 +185,6 @@ ProtocolFormat flood_format() {
            "query_dropped", "several_sources", "source_dropped", "false_chunk", "false_manifest",
            "resumed", "fetched"},
           true),
-      .rules = {"passed on twice", "echoed", "ttl not counted down", "reach", "flood miscounted",
-                "hit without file", "hit off the way", "hit lost", "stormed through",
-                "file differs", "kept before durable", "kept twice", "index differs from disk",
-                "search unanswered", "fetch failed", "recovery", "internal check", "bytes wasted",
-                "fetch stalled"},
       .other_roles = {"peer", "away"},
       .figures = {{"searches", count, "Searches that were answered"},
                   {"searches_with_hits", count, "Searches that found at least one source"},
@@ -211,6 +206,8 @@ ProtocolFormat flood_format() {
                   {"sources_dropped", count, "Source peers that a fetch stopped using"},
                   {"chunk_bytes_wasted", bytes,
                    "Total size of the requested chunks that arrived and were not written"}}};
+  add_rules(all, flood_rule_table());
+  return all;
 }
 
 }  // namespace lockstep::sim

@@ -46,6 +46,7 @@ struct FloodSetup {
 };
 
 [[nodiscard]] ProtocolFormat flood_format();
+[[nodiscard]] RuleTable flood_rule_table();
 
 // From the texts a Scenario keeps.
 [[nodiscard]] FloodSettings flood_settings(const Scenario& scenario);

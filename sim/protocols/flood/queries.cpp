@@ -115,6 +115,7 @@ void FloodQueries::came_from_rogue(Instant now, NodeId node, NodeId from, const 
     return onward != nullptr && onward->id == query.id;
   });
   if (!taken) return;
+  has_forwarded_for_rogue_ = true;
   Storm& storm = storms_[{node, from}];
   if (storm.taken++ == 0) storm.since = now;
   const std::uint64_t waited =
@@ -146,6 +147,7 @@ void FloodQueries::passed_on(Instant now, NodeId node, NodeId from, const Query&
     last = send->to;
   }
   if (sent == 0) return;
+  has_forwarded_ = true;
   if (walks) {
     if (sent > 1)
       broke(now, node, "passed on twice",
@@ -162,6 +164,7 @@ void FloodQueries::sent_hit(Instant now, NodeId node, NodeId to, const Hit& hit,
                             const flood::Flood& peer) {
   Path* path = find(hit.query);
   if (exempt_[node.value() - 1]) return;
+  has_sent_hit_ = true;
   const auto* in = std::get_if<Received<flood::Message>>(&event);
   const auto* query = in == nullptr ? nullptr : std::get_if<Query>(&in->message);
   if (query == nullptr) {  // somebody else's, on its way
@@ -226,6 +229,15 @@ std::optional<Instant> FloodQueries::first_flood(bool is_complete) const {
       return path->since;
   }
   return std::nullopt;
+}
+
+void FloodQueries::add_signs(PremiseSigns& signs) const {
+  signs.add("query_forwarded", has_forwarded_);
+  signs.add("rogue_query_forwarded", has_forwarded_for_rogue_);
+  signs.add("hit_sent", has_sent_hit_);
+  signs.add("complete_flood", first_flood(true).has_value());
+  for (const auto& path : paths_)
+    signs.add("flood_hit", path->hits_made > 0 && path->query.spread != flood::Spread::walk);
 }
 
 FloodQueries::Sum FloodQueries::sum() const {

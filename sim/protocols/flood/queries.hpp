@@ -13,6 +13,7 @@
 #include "core/flood/flood.hpp"
 #include "sim/check/history.hpp"
 #include "sim/scenario/topology/graph.hpp"
+#include "sim/world/premise_signs.hpp"
 
 namespace lockstep::sim {
 
@@ -57,6 +58,7 @@ class FloodQueries {
   };
   [[nodiscard]] Sum sum() const;
   [[nodiscard]] std::vector<Violation>& violations() { return violations_; }
+  void add_signs(PremiseSigns& signs) const;
 
  private:
   struct Path {
@@ -93,6 +95,7 @@ class FloodQueries {
   std::uint64_t last_id_ = 0;
   Path* last_ = nullptr;
   std::vector<Violation> violations_;
+  bool has_forwarded_ = false, has_forwarded_for_rogue_ = false, has_sent_hit_ = false;
 };
 
 }  // namespace lockstep::sim

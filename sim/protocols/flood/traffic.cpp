@@ -210,10 +210,7 @@ void FloodTraffic::finished(Instant now, const std::vector<const Rogue*>& machin
 }
 
 void FloodTraffic::list_checks(CheckList& checks) const {
-  if (fetches_in(setup_) == 0) {
-    for (const char* rule : {"bytes wasted", "fetch stalled"}) checks.remove(rule);
-    return;
-  }
+  if (fetches_in(setup_) == 0) return;
   const auto skip_unbounded = [&](const char* rule) {
     checks.skipped(rule, "no bound is known for these faults and this network",
                    "end all faults with 'heal', leave out rogue peers and clock faults, and keep "

@@ -137,6 +137,8 @@ void FloodWatch::collect() {
 void FloodWatch::ask(Instant now, const flood::Flood& peer,
                      const Requested<flood::Request>& asked) {
   if (std::holds_alternative<Checkpoint>(asked.request)) return;  // it has no answer
+  was_asked_to_search_ |= std::holds_alternative<flood::Search>(asked.request);
+  was_asked_to_fetch_ |= std::holds_alternative<flood::Fetch>(asked.request);
   std::uint32_t& load = load_[peer.self()];
   open_[{peer.self(), asked.id}] = {now, load, asked.request,
                                     std::ssize(peer.transfers().queued())};
@@ -242,9 +244,8 @@ void FloodWatch::list_query_checks(CheckList& checks) const {
   for (const std::string rule : {"hit lost", "reach", "flood miscounted"}) {
     const bool is_exact = rule != "hit lost";
     const auto first = queries_.first_flood(is_exact);
-    if (!first) {
-      checks.remove(rule);
-    } else if (!is_undisturbed()) {
+    if (!first) continue;
+    if (!is_undisturbed()) {
       checks.skipped(rule, disturbed_reason, disturbed_remedy);
     } else if (is_exact && !even_) {
       checks.skipped(rule, "the latency varies", "use a constant network.latency");
@@ -271,6 +272,18 @@ void FloodWatch::list_checks(CheckList& checks) const {
     } else {
       checks.skipped(rule, disturbed_reason, disturbed_remedy);
     }
+  }
+}
+
+void FloodWatch::add_signs(PremiseSigns& signs) const {
+  queries_.add_signs(signs);
+  signs.add("file_stored", files_.has_records());
+  signs.add("chunk_bytes_kept", files_.bytes() > 0);  // a search has no metrics
+  signs.add("search_requested", was_asked_to_search_);
+  signs.add("fetch_requested", was_asked_to_fetch_);
+  for (const FloodOrder& order : plan_.setup.orders) {
+    if (std::holds_alternative<flood::Search>(order.request)) signs.expect("search_requested");
+    if (std::holds_alternative<flood::Fetch>(order.request)) signs.expect("fetch_requested");
   }
 }
 

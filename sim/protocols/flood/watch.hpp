@@ -49,6 +49,7 @@ class FloodWatch {
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
   void list_checks(CheckList& checks) const;
+  void add_signs(PremiseSigns& signs) const;
 
  private:
   void look_at(const flood::Notice& notice);
@@ -85,6 +86,7 @@ class FloodWatch {
   std::vector<Violation> violations_;
   Instant settled_;  // floods that began earlier had ended when the run did
   Harms harms_;
+  bool was_asked_to_search_ = false, was_asked_to_fetch_ = false;
 };
 
 }  // namespace lockstep::sim

@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 
+#include "sim/protocols/flood/adaptor.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/world/registry.hpp"
 
@@ -28,6 +29,27 @@ TEST_CASE("who has a second copy under its name is not held to the rules, and th
   const Outcome twins = search_with(R"({"at": "500 ms", "twins": ["n2", "n3"]})");
   CHECK(twins.violations.empty());
   CHECK(twins.struck.size() == 1);
+}
+
+// The checker sees a request, perhaps a reply, and then the end of a run of one hour.
+std::string broken_by_request(const flood::Request& request, bool is_answered) {
+  const Scenario scenario = parse_scenario(
+      "test", R"({"format": 1, "title": "t", "protocol": "flood", "nodes": 2, "duration": "1 h"})");
+  const FloodPlan plan = FloodProtocol::config(scenario);
+  const Rogue peer = FloodProtocol::make(NodeId(1), scenario, plan, 1);
+  FloodWatch watch(scenario, plan);
+  flood::Out effects;
+  if (is_answered) effects.push_back(Answer<flood::Reply>{RequestId(1), flood::Found{}});
+  watch.stepped({}, NodeId(1), peer, Requested<flood::Request>{RequestId(1), request}, effects);
+  watch.finished(Instant() + scenario.duration, {{&peer, nullptr}, {{0}}});
+  return watch.violations().empty() ? "" : watch.violations().front().rule;
+}
+
+TEST_CASE("on an undisturbed network, every search and every fetch needs a reply") {
+  CHECK(broken_by_request(flood::Search{"song"}, true).empty());
+  CHECK(broken_by_request(flood::Fetch{"song"}, true).empty());
+  CHECK(broken_by_request(flood::Search{"song"}, false) == "search unanswered");
+  CHECK(broken_by_request(flood::Fetch{"song"}, false) == "fetch failed");
 }
 
 TEST_CASE("a file crosses a link on which a chunk takes longer than its timeout, at little cost") {

@@ -4,7 +4,6 @@
 
 #include "sim/protocols/groups/plan.hpp"
 #include "sim/protocols/raft/format.hpp"
-#include "sim/protocols/sides.hpp"
 
 namespace lockstep::sim::sharded {
 namespace {
@@ -20,19 +19,13 @@ void judge_parts(const Value& config, const Value& setup, std::uint32_t nodes) {
                  "out config.coordinators");
 }
 
-std::vector<std::string> rules() {
-  std::vector<std::string> of_raft = raft_format().rules;
-  std::erase_if(of_raft, [](const std::string& rule) {
-    return rule == "stale lease" || rule == "steady leader" || rule == "follower left behind";
+RuleTable rules_of_raft() {
+  RuleTable table = raft_rule_table();
+  std::erase_if(table, [](const RuleSpec& rule) {
+    return rule.name == "stale lease" || rule.timing == RuleTiming::steady_leader ||
+           rule.timing == RuleTiming::stragglers;
   });
-  return united(of_raft,
-                {"two groups serve", "number falls",      "lost in transit",     "stray key",
-                 "torn transaction", "list anomaly",      "dependency cycle",    "move never ends",
-                 "lock never ends",  "change never ends", "revision falls",      "wrong page",
-                 "wrong changes",    "watch order",       "lease outlives",      "room sold twice",
-                 "answer lost",      "wrong notice",      "free room refused",   "wrong view",
-                 "above the level",  "lease ends early",  "inconsistent backup", "limit exceeded",
-                 "group lost",       "never healthy"});
+  return table;
 }
 
 }  // namespace
@@ -51,7 +44,7 @@ std::string field_of(const groups::ShardMap& map, const std::string& name) {
 
 ProtocolFormat format() {
   using enum FigureKind;
-  return ProtocolFormat{
+  ProtocolFormat all{
       .name = "groups",
       .read_config = [](Reader& config, std::uint32_t nodes) { (void)read_plan(config, nodes); },
       .read_setup = [](Reader& setup,
@@ -80,7 +73,6 @@ ProtocolFormat format() {
            "member_restarted",    "member_wiped",        "member_added",
            "member_removed",      "member_replaced"},
           true),
-      .rules = rules(),
       .other_roles = {"coordinator"},
       .state = {{"groups_led"},
                 {"replicas"},
@@ -99,8 +91,10 @@ ProtocolFormat format() {
            {"aborts", count, "Cross-group transactions that were aborted; their clients retry"},
            {"most_groups_led", count,
             "Largest number of groups led by one node at the end of the run"},
-           {"parcels", count, "Message batches that nodes sent each other for their groups"}},
-      .liveness_rules = {"move never ends", "change never ends", "lock never ends"}};
+           {"parcels", count, "Message batches that nodes sent each other for their groups"}}};
+  add_rules(all, rules_of_raft());
+  add_rules(all, rule_table());
+  return all;
 }
 
 }  // namespace lockstep::sim::sharded

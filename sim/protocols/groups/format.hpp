@@ -9,6 +9,8 @@
 namespace lockstep::sim::sharded {
 
 [[nodiscard]] ProtocolFormat format();
+// Without the rules that the format takes from other protocols.
+[[nodiscard]] RuleTable rule_table();
 
 // "map_number", "owner.KEY" and "shares.GROUP".
 [[nodiscard]] std::string field_of(const groups::ShardMap& map, const std::string& name);

@@ -32,6 +32,7 @@ void Ledger::applied(Instant now, groups::GroupId group, const groups::Shards& s
 // The revisions of a key ascend, wherever it goes.
 void Ledger::wrote(Instant now, const std::string& key, Version version) {
   std::vector<Version>& versions = keys_[key];
+  findings_.signs.add("key_rewritten", !versions.empty());
   if (!versions.empty() && version.revision <= versions.back().revision)
     findings_.broke("revision falls",
                     fmt::format("{} goes from revision {} to {}", store::cited(key),
@@ -84,6 +85,7 @@ void Ledger::judge(const Visit& visit, const kv::Range& range, const kv::Page& p
                     fmt::format("the page at revision {} {}", page.revision.value(), what),
                     visit.at);
   };
+  findings_.signs.add("page_judged");
   if (page.revision < visit.newest) return wrong("is older than a write before it");
   std::set<groups::GroupId> groups;
   auto item = page.items.begin();
@@ -111,6 +113,7 @@ void Ledger::judge(const Visit& visit, const kv::Range& range, const kv::Page& p
 
 // What is followed is all that ever happens to the span between its two positions, in order.
 void Ledger::judge(const Visit& visit, const kv::Follow& follow, const kv::Followed& followed) {
+  findings_.signs.add("changes_judged");
   std::set<std::pair<kv::Revision, std::string>> owed, told;
   for (const auto& [key, versions] : keys_) {
     if (!follow.span.has(key)) continue;

@@ -96,6 +96,7 @@ void MeetingRules::refused(const store::Call& call, const agenda::Save& save,
 // A guest sees exactly the occurrences that they are invited to, and no text of any other.
 void MeetingRules::check_views(const store::Call& call, const agenda::Save& save,
                                const agenda::Event& event) {
+  findings_.signs.add("series_read");
   const std::vector<Sitting> sittings = sittings_of(save);
   std::map<std::string, std::set<agenda::Moment>> invitations;
   std::set<std::pair<std::string, std::string>> readable;
@@ -196,6 +197,7 @@ void MeetingRules::read_feed(const store::Call& call, const std::string& key,
     findings_.broke("wrong notice", fmt::format("in {}, {} {}", key, to_text(notice), what),
                     call.ended.at);
   };
+  findings_.signs.add("feed_read");
   for (const agenda::Notice& one : feed.latest) {
     if (told_.try_emplace({key, one.number}, one).first->second != one)
       wrong(one, "has the same number as another notification");

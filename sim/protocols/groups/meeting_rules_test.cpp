@@ -60,6 +60,7 @@ TEST_CASE_FIXTURE(Met, "the rules of meetings take what is right, and name what 
   SUBCASE("an answer that is gone") {
     read_event(agenda::Answer::open);
     rule = "answer lost";
+    CHECK(broken() == "answer lost");
   }
   SUBCASE("a notice that is gone without a word") { read_feed({}); }
   SUBCASE("a notice twice") {

@@ -144,6 +144,7 @@ void Rules::arrived(Instant now, const GroupView& group, const KeyRange& range,
                                 text_of(range), move.value(), what),
                     now);
   };
+  findings_.signs.add("shard_arrived");
   if (!frozen) return lost("but no group froze them for the move");
   const groups::Belongings& was = frozen.mapped().belongings;
   const groups::Belongings is = belongings_in(group.tables.belongings, range);
@@ -197,6 +198,7 @@ void Rules::mapped(Instant now, const groups::ShardMap& map) {
   }
   for (const groups::PendingMove& one : map.moves) {
     if (!moving_.emplace(one.move.number, now).second) continue;
+    findings_.signs.add("move_begun");
     tell(fmt::format("{} {} from {} to {}", text_of(one.move.range),
                      map.is_reversal(one) ? "are recalled" : "begin to move",
                      map.label_of(one.move.from), map.label_of(one.move.to)));
@@ -204,6 +206,7 @@ void Rules::mapped(Instant now, const groups::ShardMap& map) {
   for (const auto& [id, group] : map.groups) {
     if (group.changed != groups::MapNumber{}) {
       changing_.emplace(id, now);
+      findings_.signs.add("change_begun");
     } else if (changing_.erase(id) > 0) {
       findings_.witnesses.insert(map_.is_forming(id) ? "group_created" : "members_changed");
       tell(fmt::format("{} has the members {}", group.label, to_text(group.members)));
@@ -285,7 +288,9 @@ void Rules::follow_lock(Instant now, const GroupView& group, const std::string& 
                       now);
     locks_.erase(held);
   }
-  if (lock != nullptr) locks_[key] = {*lock, now};
+  if (lock == nullptr) return;
+  locks_[key] = {*lock, now};
+  findings_.signs.add("key_locked");
 }
 
 void Rules::await_lost_newcomers(GroupId group, const raft::Configuration& now_has,

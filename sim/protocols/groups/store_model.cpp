@@ -86,6 +86,7 @@ void StoreModel::mapped(const groups::ShardMap& map) {
 // The workload's own writes name no limit, and are not counted.
 void StoreModel::check_limits(Instant now, store::Findings& findings) const {
   const auto compare = [&](const char* owner, std::uint64_t bytes, std::uint64_t limit) {
+    findings.signs.add("limit_compared", limit != 0 && bytes > 0);
     if (limit != 0 && bytes > limit)
       findings.broke("limit exceeded",
                      fmt::format("{} holds {} bytes, but its limit is {}", owner, bytes, limit),

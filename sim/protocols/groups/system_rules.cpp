@@ -62,6 +62,7 @@ void SystemRules::stepped(Instant now, const kv::Replica& system, const Member::
 }
 
 void SystemRules::check_level(Instant now, const Member::Out& effects) {
+  findings_.signs.add("old_level");
   const auto expect = [&](bool is_readable, const char* what) {
     if (!is_readable)
       findings_.broke("above the level",

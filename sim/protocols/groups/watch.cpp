@@ -393,18 +393,16 @@ void Watch::add_figures(std::vector<std::pair<std::string, double>>& figures) co
 }
 
 void Watch::list_checks(CheckList& checks) const {
-  if (!system_) {
-    for (const char* rule : {"lease ends early", "above the level"}) checks.remove(rule);
-  }
-  if (!model_) {
-    for (const char* rule : {"limit exceeded", "inconsistent backup"}) checks.remove(rule);
-  }
-  if (!has_maintenance_) {
-    for (const char* rule : {"group lost", "never healthy"}) checks.remove(rule);
-  } else if (!has_health_deadline_) {
+  if (has_maintenance_ && !has_health_deadline_) {
     checks.skipped("never healthy", "the scenario sets no deadline",
                    "set setup.system.healthy_within");
   }
+}
+
+void Watch::add_signs(PremiseSigns& signs) const {
+  for (const auto& [group, twin] : twins_) twin.rules.add_signs(signs);
+  signs += rules_.findings().signs;
+  signs.add("maintenance", has_maintenance_);
 }
 
 }  // namespace lockstep::sim::sharded

@@ -56,6 +56,7 @@ class Watch : public PlainWatch {
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
   void list_checks(CheckList& checks) const;
+  void add_signs(PremiseSigns& signs) const;
 
  private:
   struct Seen {

@@ -28,6 +28,7 @@ void WriteOrder::stepped(Instant now, NodeId node, std::uint32_t level,
     const Beginning& begun = writes_.at(attempt.mapped());
     const kv::Revision revision = write != nullptr ? write->revision : begun.applied;
     if (revision == kv::Revision{} || begun.old_steps != old_steps_) continue;
+    findings_.signs.add("write_ordered", begun.finished != kv::Revision{});
     if (revision <= begun.finished)
       findings_.broke("watch order",
                       fmt::format("a write got revision {}, although the write with revision {} "

@@ -26,6 +26,36 @@ void resign_votes(Message& message, const byzantine::CorruptedKeys& keys) {
   }
 }
 
+sim::RuleTable rule_table() {
+  using enum sim::RuleKind;
+  const sim::RulePremise commit{"committed block", {sim::decision_sign}};
+  return {
+      {"voting rules", safety,
+       "An honest replica never votes twice in a round, after its timeout or against its lock, and "
+       "its lock is as high as its votes require.",
+       commit},
+      {"durable votes",
+       safety,
+       "An honest replica sends a proposal, vote or timeout only when its round is on disk.",
+       {"committed block or timeout", {decision_sign, "round_timed_out"}}},
+      {"genuine certificates", safety,
+       "An honest replica accepts only a QC for which a quorum has voted.", commit},
+      {"commit rule", safety,
+       "An honest replica commits only with the chain that three_chain or two_chain requires.",
+       commit},
+      {"committed chain", safety,
+       "Each committed block is a child of the block that was committed at the previous height.",
+       commit},
+      {"responsiveness",
+       liveness,
+       "An honest replica never has to withhold its vote from an honest leader.",
+       {"committed block or timeout", {decision_sign, "round_timed_out"}}},
+      {"equal state",
+       safety,
+       "All checkpoints that honest replicas sign for the same height are equal.",
+       {"signed checkpoint", {"checkpoint_signed"}}}};
+}
+
 void add_invariants(Protocol<Replica>& protocol) {
   const auto for_honest = [&](const char* name, std::function<std::string(const Replicas&)> check) {
     protocol.always(name, [check](const Replicas& cluster) {
@@ -63,6 +93,7 @@ void add_coverage(Protocol<Replica>& protocol) {
     return received<StateResponse>(cluster) && notified<BlocksSkipped>(cluster);
   });
   protocol.sometimes("commands_fetched", received<CommandResponse>);
+  protocol.sometimes("checkpoint_signed", received<CheckpointVote>);
 }
 
 void add_store(Protocol<Replica>& protocol) {
@@ -155,6 +186,7 @@ inline namespace built_in {
 
 Protocol hotstuff_protocol() {
   Protocol protocol = author::protocol_of(hotstuff::define_protocol().definition());
+  add_rules(protocol.format, hotstuff::rule_table());
   protocol.run = hotstuff::run_replicas;
   // A timeout that doubles without a bound can delay recovery for any length of time.
   static const auto owes_with_bounded_timeout = protocol.attacks->owes;

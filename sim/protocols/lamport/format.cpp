@@ -91,7 +91,7 @@ Duration lamport_patience(const lamport::Config& config) {
 
 ProtocolFormat lamport_format() {
   using enum FigureKind;
-  return ProtocolFormat{
+  ProtocolFormat all{
       .name = "lamport",
       .read_config = [](Reader& config,
                         std::uint32_t nodes) { (void)read_lamport_config(config, nodes); },
@@ -113,11 +113,6 @@ ProtocolFormat lamport_format() {
            "logs_merged", "gap_asked_for", "delivery_waited", "members_changed", "messages_dropped",
            "client_retried"},
           true),
-      .rules = {"clock goes back", "clock behind what it heard", "happened-before",
-                "stamp used twice", "said before durable", "acknowledged too early",
-                "order differs", "message lost", "message twice", "logs differ", "bytes sent",
-                "real-time order", "reader skips", "stamp changes", "dropped too early", "recovery",
-                "internal check"},
       .other_roles = {"electing", "waiting", "member"},
       .server_keys = {"heartbeat", "heartbeat_timeout", "answer_timeout", "coordinator_timeout",
                       "max_entries", "max_in_flight", "max_bytes_in_flight"},
@@ -135,8 +130,9 @@ ProtocolFormat lamport_format() {
                   {"gaps_asked_for", count, "Times that a node requested missing messages"},
                   {"longest_wait_ms", duration,
                    "Longest time from the timestamping of a post until it was shown; no value "
-                   "without a post"}},
-      .liveness_rules = {"message twice", "logs differ"}};
+                   "without a post"}}};
+  add_rules(all, lamport_rule_table());
+  return all;
 }
 
 }  // namespace lockstep::sim

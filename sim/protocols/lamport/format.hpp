@@ -7,6 +7,7 @@
 namespace lockstep::sim {
 
 [[nodiscard]] ProtocolFormat lamport_format();
+[[nodiscard]] RuleTable lamport_rule_table();
 
 [[nodiscard]] lamport::Config read_lamport_config(Reader& config, std::uint32_t nodes);
 // For a log that gets its members from a store, and so always allows retention limits.

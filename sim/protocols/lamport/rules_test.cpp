@@ -169,6 +169,15 @@ TEST_CASE("after a quiet time all that reach one another show the same, at the s
   CHECK(judged(lost, log_of({}), log_of({})) == "message lost");
 }
 
+TEST_CASE("a log shows a post only once, although the post has two timestamps") {
+  Rig merged, twice;
+  Log log = log_of({entry(stamp_at(3), 1, 1), entry(stamp_at(5), 2, 1)});
+  CHECK(judged(merged, log, log).empty());
+  // No call can make a correct log keep both.
+  const_cast<std::map<Stamp, Number>&>(log.order()).emplace(stamp_at(5), Number(2));
+  CHECK(judged(twice, log, log) == "message twice");
+}
+
 TEST_CASE("a disturbance begins the quiet time anew") {
   Rig rig;
   const Log one = log_of({entry(stamp_at(3), 1, 1)}), none = log_of({});

@@ -137,6 +137,7 @@ void LamportWatch::look_at(Instant now, NodeId node, const Effect<Alphabet>& eff
     const auto asked = asked_.find(answer->id);
     if (asked == asked_.end()) return;
     if (const auto* posted = std::get_if<lamport::Posted>(&answer->reply)) {
+      has_acknowledged_ = true;
       rules_.acknowledged(now, node, asked->second);
       if (!begins_mixed_) promises_.acknowledged(asked->second, posted->stamp);
     }
@@ -157,6 +158,7 @@ void LamportWatch::look_at(Instant now, NodeId node, const lamport::Notice& noti
     promises_.stamped(stamped->origin, stamped->stamp);
     unshown_.emplace(stamped->stamp, now);
   } else if (const auto* shown = std::get_if<lamport::Shown>(&notice)) {
+    has_shown_ = true;
     rules_.shown(now, node, shown->stamp);
     last_shown_[node.value() - 1] = now;
     const auto waiting = shown->stamp.node == node ? unshown_.find(shown->stamp) : unshown_.end();
@@ -259,8 +261,15 @@ void LamportWatch::add_figures(std::vector<std::pair<std::string, double>>& figu
   figures.emplace_back("longest_wait_ms", longest_wait_.milliseconds());
 }
 
+// The first two repeat metrics of `lamport`, which a search and `one_leader` do not have.
+void LamportWatch::add_signs(PremiseSigns& signs) const {
+  signs.add("messages_stamped", stamps_ > 0);
+  signs.add("messages_in_longest_log", longest_log_ > 0);
+  signs.add("post_acknowledged", has_acknowledged_);
+  signs.add("multicast_delivered", has_shown_ && rules_.mode() == lamport::Mode::multicast);
+}
+
 void LamportWatch::list_checks(CheckList& checks) const {
-  if (rules_.mode() != lamport::Mode::multicast) checks.remove("order differs");
   if (begins_mixed_) {
     for (const char* rule : {"real-time order", "dropped too early"})
       checks.waived(rule, "config.named");

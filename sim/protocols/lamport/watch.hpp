@@ -51,6 +51,7 @@ class LamportWatch {
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
   void list_checks(CheckList& checks) const;
+  void add_signs(PremiseSigns& signs) const;
 
   // For the exhaustive search (history.cpp).
   [[nodiscard]] CheckedRules checked_rules() const;
@@ -91,6 +92,7 @@ class LamportWatch {
   bool begins_mixed_;               // posts are acknowledged as by a version without terms
   std::vector<std::optional<Instant>> last_shown_;  // by node
   std::uint64_t service_changes_ = 0;               // of leaders and rosters
+  bool has_acknowledged_ = false, has_shown_ = false;
 };
 
 }  // namespace lockstep::sim

@@ -57,7 +57,7 @@ bool AvailabilityRules::can_change(const Roster& roster, const Seats& healthy,
 
 void AvailabilityRules::judge(Instant now, const Roster& roster, const Seats& healthy,
                               const Seats& next, std::vector<Violation>& found) {
-  if (plan_.joint.write_every == Duration(0) || !has_majorities(roster, healthy)) return;
+  if (!has_load() || !has_majorities(roster, healthy)) return;
   const Instant quiet = quiet_since_.emplace(quiet_since_.value_or(now));
   has_judged_ = now > quiet + deadline_;
   const auto require = [&](const char* rule, const char* what, Instant latest, NodeId node) {
@@ -84,13 +84,10 @@ void AvailabilityRules::judge(Instant now, const Roster& roster, const Seats& he
 }
 
 void AvailabilityRules::list_checks(CheckList& checks) const {
+  if (!has_load() || has_judged_) return;
   for (const char* rule : {"service unavailable", "change stuck"}) {
-    if (plan_.joint.write_every == Duration(0)) {
-      checks.remove(rule);
-    } else if (!has_judged_) {
-      checks.skipped(rule, "no majority was fault-free for " + to_text(deadline_) + " in the end",
-                     "set expect.recovers_within, and make the run longer");
-    }
+    checks.skipped(rule, "no majority was fault-free for " + to_text(deadline_) + " in the end",
+                   "set expect.recovers_within, and make the run longer");
   }
 }
 

@@ -30,6 +30,8 @@ class AvailabilityRules {
   void judge(Instant now, const Roster& roster, const Seats& healthy, const Seats& next,
              std::vector<Violation>& found);
   void list_checks(CheckList& checks) const;
+  [[nodiscard]] bool has_load() const { return plan_.joint.write_every != Duration(0); }
+  [[nodiscard]] bool awaits_change() const { return change_since_.has_value(); }
 
  private:
   [[nodiscard]] bool can_elect(const Roster& roster, const Seats& healthy) const;

@@ -82,12 +82,8 @@ ProtocolFormat format() {
   all.witnesses =
       united(all.witnesses, {"action_taken", "token_refused", "values_taken_over",
                              "read_at_follower", "progress_despite_fault", "messages_dropped"});
-  all.rules = united(united(all.rules, lamport_format().rules),
-                     {"older token accepted", "guarded value lost", "stale read", "leaders apart",
-                      "no progress", "leases overlap", "service unavailable", "change stuck"});
-  all.liveness_rules =
-      united(united(advanced_bully_format().liveness_rules, lamport_format().liveness_rules),
-             {"leaders apart", "service unavailable", "change stuck"});
+  add_rules(all, lamport_rule_table());
+  add_rules(all, rule_table());
   all.state.push_back({"elected", StateField::Kind::nodes});
   all.state.push_back({"log_leader", StateField::Kind::nodes});
   all.state.push_back({"messages"});

@@ -27,6 +27,8 @@ struct Plan {
 };
 
 [[nodiscard]] ProtocolFormat format();
+// Without the rules that the format takes from other protocols.
+[[nodiscard]] RuleTable rule_table();
 [[nodiscard]] Plan plan_of(const Scenario& scenario);
 // The scenario as that service alone would have it, with the store's initial members.
 [[nodiscard]] Scenario service_scenario(const Scenario& scenario, const char* service);

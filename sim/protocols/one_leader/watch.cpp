@@ -106,6 +106,8 @@ void Watch::stepped(Instant now, NodeId node, const Member& member, const Event<
 void Watch::note_lease(Instant now, NodeId node, const advanced_bully::AdvancedBully& election) {
   const auto until = election.lease_until();
   if (!until || !election.may_act(clock_)) return leases_.lacks(now, node);
+  lease_passed_ = lease_passed_ || (lease_holder_ != nobody && lease_holder_ != node);
+  lease_holder_ = node;
   leases_.holds(now, node, election.epoch(), *until - clock_, violations());
 }
 
@@ -249,12 +251,21 @@ void Watch::list_checks(CheckList& checks) const {
   checks.remove("happened-before");  // the log's checker does not see the messages here
   (posts_.is_asked() && !acts_.has_judged() ? posts_ : acts_).list_checks(checks);
   availability_.list_checks(checks);
-  if (!leases_.judges()) checks.remove("leases overlap");  // the election does not promise it then
-  if (!leads_all_) {
-    checks.remove("leaders apart");
-  } else if (apart_since_) {
+  if (apart_since_)
     checks.skipped("leaders apart", "the run ends before the deadline", "make it longer");
-  }
+}
+
+void Watch::add_signs(PremiseSigns& signs) const {
+  store_.add_signs(signs);
+  log_.add_signs(signs);
+  acts_.add_signs(signs);
+  posts_.add_signs(signs);
+  signs.add("lease_passed", lease_passed_ && leases_.judges());
+  signs.add("leads_all", leads_all_ && lease_holder_ != nobody);
+  signs.add("steady_writes", availability_.has_load());
+  signs.add("change_under_load",
+            availability_.has_load() &&
+                (voters_changed_ || roster_.is_joint() || availability_.awaits_change()));
 }
 
 }  // namespace lockstep::sim::one_leader

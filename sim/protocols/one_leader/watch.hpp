@@ -52,6 +52,7 @@ class Watch {
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
   void list_checks(CheckList& checks) const;
+  void add_signs(PremiseSigns& signs) const;
 
  private:
   struct Seen {
@@ -84,6 +85,8 @@ class Watch {
   Instant clock_;  // of the node that takes a step
   Roster roster_;  // the newest that is committed
   bool voters_changed_ = false;
+  NodeId lease_holder_;  // the latest
+  bool lease_passed_ = false;
 };
 
 // How long the leaders may be apart where nothing is disturbed.

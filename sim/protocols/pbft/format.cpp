@@ -88,7 +88,7 @@ pbft::Submit pbft_submit(std::string_view verb) {
 
 ProtocolFormat pbft_format() {
   using enum FigureKind;
-  return {
+  ProtocolFormat all{
       .name = "pbft",
       .read_config = check_pbft_config,
       .read_setup = [](Reader& setup, std::uint32_t) { setup.finish(); },
@@ -102,8 +102,6 @@ ProtocolFormat pbft_format() {
           {"view_changed", "request_reproposed", "null_request", "checkpoint_stable",
            "state_transferred", "message_rejected", "client_retried", "batch_executed"},
           true),
-      .rules = {"validity", "one vote", "quorum", "prepared request kept", "equal state",
-                "linearizability", "recovery", "internal check"},
       .other_roles = {"changing_view"},
       .server_keys = {"view_timeout", "max_view_timeout", "status_interval"},
       .state = {{"term"},
@@ -120,6 +118,8 @@ ProtocolFormat pbft_format() {
            {"requests_per_batch", number,
             "Mean number of requests under an executed sequence number, without null requests"}},
       .read_arguments = read_submit};
+  add_rules(all, pbft_rule_table());
+  return all;
 }
 
 }  // namespace built_in

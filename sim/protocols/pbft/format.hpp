@@ -11,6 +11,7 @@ namespace lockstep::sim {
 inline namespace built_in {
 
 [[nodiscard]] ProtocolFormat pbft_format();
+[[nodiscard]] RuleTable pbft_rule_table();
 [[nodiscard]] pbft::Config pbft_settings(const Scenario& scenario);
 // The number of requests that each client may have open.
 [[nodiscard]] std::uint32_t pbft_pipeline(const Workload& load);

@@ -195,7 +195,7 @@ raft::Configuration first_members(std::uint32_t members, std::uint32_t nodes) {
 
 ProtocolFormat raft_format() {
   using enum FigureKind;
-  return ProtocolFormat{
+  ProtocolFormat all{
       .name = "raft",
       .read_config = [](Reader& config,
                         std::uint32_t nodes) { (void)read_raft_config(config, nodes); },
@@ -227,13 +227,6 @@ ProtocolFormat raft_format() {
            "session_ended", "backed_up", "refounded", "append_rejected", "client_retried",
            "duplicate_suppressed", "not_leader_answered"},
           true),
-      .rules = {"election safety",      "leader append-only",   "log matching",
-                "leader completeness",  "state machine safety", "term goes back",
-                "commit goes back",     "vote changed",         "commit beyond log",
-                "vote for older log",   "leader without votes", "commit without copies",
-                "commit of older term", "said before durable",  "configuration safety",
-                "stale lease",          "linearizability",      "recovery",
-                "steady leader",        "follower left behind", "internal check"},
       .other_roles = {"pre_candidate"},
       .verb_with_to = "transfer_leadership",
       .server_keys = {"election_timeout", "heartbeat", "pre_vote", "sticky", "check_quorum",
@@ -265,6 +258,8 @@ ProtocolFormat raft_format() {
                    "stable_leader_at_ms"},
                   {"entries_committed", count,
                    "Highest commit index, including no-op, session and configuration entries"}}};
+  add_rules(all, raft_rule_table());
+  return all;
 }
 
 }  // namespace lockstep::sim

@@ -33,6 +33,7 @@ struct RaftSetup {
 };
 
 [[nodiscard]] ProtocolFormat raft_format();
+[[nodiscard]] RuleTable raft_rule_table();
 
 // With `nodes` above 0 members may change among so many.
 [[nodiscard]] RaftSettings read_raft_config(Reader& config, std::uint32_t nodes = 0);

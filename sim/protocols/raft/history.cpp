@@ -32,7 +32,7 @@ void RaftPromises::append_to(std::string& key) const {
 
 void RaftRules::append_to(std::string& key) const {
   const auto& [time, servers, promises, everybody, told, led_to, registry, committed, leaders,
-               states, unreported] = *this;
+               states, unreported, seen] = *this;
   append_key(key, promises, led_to, registry, leaders, states, committed.size());
   for (const auto& [print, term] : committed) append_key(key, print, term);
   for (const auto& [view, log, records, reported, configurations, snapshot] : servers) {

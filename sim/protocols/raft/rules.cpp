@@ -61,6 +61,7 @@ void RaftRules::changed(Instant now, NodeId node, const RaftView& view,
     promises_.persisted(node, server.records, record, server.log, changed);
   }
   server.view = view;
+  seen_.candidate = seen_.candidate || view.term != before.term;
   check_log(node);
   check_term_and_vote(node, before);
   if (view.role == RoleName::leader && (before.role != view.role || before.term != view.term)) {
@@ -180,6 +181,7 @@ void RaftRules::has_state(Instant now, NodeId node, LogIndex index, std::uint64_
 // section 6.4.1).
 void RaftRules::reads_by_lease(Instant now, NodeId node) {
   now_ = now;
+  seen_.lease = true;
   const RaftView& view = at(node).view;
   const Term newest = leaders_.empty() ? view.term : leaders_.back().first;
   if (view.term < newest || view.commit.value() < committed_.size())
@@ -311,12 +313,13 @@ void RaftRules::log_differs(Instant now, NodeId node, LogIndex index) {
 void RaftRules::sent(Instant now, NodeId node, NodeId to, const raft::Message& message) {
   if (!told_) return;
   now_ = now;
-  if (const auto* vote = raft::answer_in<raft::VoteGranted>(message);
-      vote != nullptr && !promises_.votes_for(node, vote->term, to))
+  const auto* vote = raft::answer_in<raft::VoteGranted>(message);
+  if (vote != nullptr && !promises_.votes_for(node, vote->term, to))
     report(node, Rule::said_before_durable,
            member_name(node) + " grants " + member_name(to) + " its vote of term " +
                number(vote->term) + ", which is not durable");
   const auto* accepted = raft::answer_in<raft::AppendAccepted>(message);
+  seen_.promise = seen_.promise || vote != nullptr || accepted != nullptr;
   if (accepted == nullptr) return;
   const LogPrints& log = at(node).log;
   const bool there = accepted->match <= log.last_index();
@@ -421,6 +424,7 @@ void RaftRules::sent(Instant now, NodeId node, NodeId to, const raft::Message& m
       candidate.view.term == record.term &&
       (candidate.view.role == RoleName::candidate || candidate.view.role == RoleName::leader);
   if (known || !stands) return;
+  seen_.vote = true;
   const auto end = [](const Server& server) {
     return std::pair(server.log.last_term(), server.log.last_index());
   };
@@ -463,12 +467,24 @@ void RaftRules::check_new_leader(NodeId node) {
   const auto later = std::partition_point(committed_.begin(), committed_.end(),
                                           [&](const Committed& c) { return c.in < term; });
   if (later == committed_.begin()) return;
+  seen_.successor = true;
   const LogIndex last(static_cast<std::uint64_t>(later - committed_.begin()));
   if (!server.log.has(last, std::prev(later)->print))
     report(node, Rule::leader_completeness,
            member_name(node) + " leads term " + number(term) + " and lacks entries up to " +
                number(last) + ", which were committed in term " + number(std::prev(later)->in) +
                " or before; its log ends at " + number(server.log.last_index()));
+}
+
+// The first three repeat metrics of `raft`, which a search and sharded Raft do not have.
+void RaftRules::add_signs(PremiseSigns& signs) const {
+  signs.add("candidacies", seen_.candidate);
+  signs.add("leaders_elected", !leaders_.empty());
+  signs.add("entries_committed", !committed_.empty());
+  signs.add("vote_granted", seen_.vote);
+  signs.add("promise_sent", seen_.promise);
+  signs.add("elected_after_commit", seen_.successor);
+  signs.add("read_lease_held", seen_.lease);
 }
 
 void RaftRules::report(NodeId node, Rule rule, const std::string& text) {

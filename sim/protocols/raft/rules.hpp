@@ -22,6 +22,7 @@
 #include "sim/check/history.hpp"
 #include "sim/protocols/raft/log_prints.hpp"
 #include "sim/protocols/raft/promises.hpp"
+#include "sim/world/premise_signs.hpp"
 
 namespace lockstep::sim {
 
@@ -83,6 +84,8 @@ class RaftRules {
   [[nodiscard]] bool found() const { return !violations_.empty(); }
   // What was found since it was last taken.
   [[nodiscard]] std::vector<Violation> take() { return std::exchange(violations_, {}); }
+
+  void add_signs(PremiseSigns& signs) const;
 
   void append_to(std::string& key) const;  // history.cpp
 
@@ -169,6 +172,10 @@ class RaftRules {
   std::vector<std::pair<raft::Term, NodeId>> leaders_;  // of every term that had one, by term
   std::map<raft::LogIndex, std::uint64_t> states_;      // as they were first told
   std::vector<Violation> violations_;
+  // For the premises of the rules. They affect no verdict.
+  struct Seen {
+    bool candidate = false, vote = false, promise = false, successor = false, lease = false;
+  } seen_;
 };
 
 }  // namespace lockstep::sim

@@ -383,11 +383,13 @@ void RaftWatch::add_figures(std::vector<std::pair<std::string, double>>& figures
 }
 
 void RaftWatch::list_checks(CheckList& checks) const {
-  if (!leases_) {
-    checks.remove("stale lease");
-  } else if (!true_clocks_) {
+  if (leases_ && !true_clocks_)
     checks.skipped("stale lease", "a clock fault changes the length of leases", "leave it out");
-  }
+}
+
+void RaftWatch::add_signs(PremiseSigns& signs) const {
+  rules_.add_signs(signs);
+  if (leases_ && !true_clocks_) signs.expect("read_lease_held");
 }
 
 }  // namespace lockstep::sim

@@ -60,6 +60,7 @@ class RaftWatch {
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
   static void complete_figures(Instant end, const ServiceTimeline& timeline, Outcome& outcome);
   void list_checks(CheckList& checks) const;
+  void add_signs(PremiseSigns& signs) const;
 
   // For the exhaustive search (history.cpp).
   [[nodiscard]] CheckedRules checked_rules() const;

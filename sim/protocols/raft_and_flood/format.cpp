@@ -40,7 +40,7 @@ ProtocolFormat raft_and_flood_format() {
   both.verbs = united(both.verbs, flood.verbs);
   both.messages = united(both.messages, flood.messages);
   both.witnesses = united(both.witnesses, flood.witnesses);
-  both.rules = united(both.rules, flood.rules);
+  add_rules(both, flood.rule_table);
   add_missing(both.figures, flood.figures);
   both.server_keys.clear();
   return both;

@@ -105,4 +105,9 @@ void RaftAndFloodWatch::list_checks(CheckList& checks) const {
   flood_.list_checks(checks);
 }
 
+void RaftAndFloodWatch::add_signs(PremiseSigns& signs) const {
+  raft_.add_signs(signs);
+  flood_.add_signs(signs);
+}
+
 }  // namespace lockstep::sim

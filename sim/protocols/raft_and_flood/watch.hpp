@@ -60,6 +60,7 @@ class RaftAndFloodWatch {
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
   void list_checks(CheckList& checks) const;
+  void add_signs(PremiseSigns& signs) const;
 
  private:
   void collect();

@@ -78,14 +78,7 @@ ProtocolFormat format() {
               "page_continued", "changes_told", "expiry_told", "watch_too_old", "stream_resumed",
               "stream_too_old", "lease_expired", "lease_prolonged", "write_fenced_out",
               "lock_taken_over", "revoked_token_refused", "beyond_roles_refused"});
-  all.rules =
-      united(all.rules,
-             {"strict serializability", "list anomaly", "dependency cycle", "revision goes back",
-              "read differs", "change missed", "change out of order", "torn transaction",
-              "change from nowhere", "stream differs", "lease ends early", "lease never ends",
-              "lease outlives its end", "older token accepted", "revoked token accepted",
-              "token misjudged", "lease leaked", "lease time lost", "idle watch ends"});
-  all.liveness_rules = {"lease never ends"};
+  add_rules(all, rule_table());
   add_missing(
       all.figures,
       {{"calls", FigureKind::count,

@@ -9,6 +9,8 @@
 namespace lockstep::sim::store {
 
 [[nodiscard]] ProtocolFormat format();
+// Without the rules that the format takes from other protocols.
+[[nodiscard]] RuleTable rule_table();
 
 // REQUIRES, of these two: a scenario of the protocol store.
 [[nodiscard]] StoreConfig servers_of(const Scenario& scenario);

@@ -48,6 +48,7 @@ void Streams::stepped(Instant now, NodeId node, const kv::Replica& server) {
     const kv::WatchId id(place);
     if (stream.at == nobody && random_.below(4) == 0) open(stream, id, node, server);
     if (stream.at != node) continue;
+    findings_.signs.add("stream_served");
     if (const std::string flaw = serve(now, stream, id, server); !flaw.empty())
       findings_.broke("stream differs",
                       "a stream of " + cited(stream.listener.span.key) + " at n" +

@@ -41,6 +41,7 @@ void Watch::look_at_leases(Instant now, NodeId node, const kv::Store& store) {
     store.leases().save(all);
     for (const kv::Saved& saved : all) leases_.insert(std::get<kv::SavedLease>(saved).id);
   }
+  has_stored_lease_ = has_stored_lease_ || !leases_.empty();
   for (const kv::LeaseId id : leases_) {
     if (!store.leases().is_bound(id) || !store.leases().keys_of(id, 1).empty()) continue;
     violations().push_back({"lease leaked",
@@ -86,6 +87,12 @@ void Watch::add_witnesses(std::set<std::string>& witnesses) const {
 void Watch::add_figures(std::vector<std::pair<std::string, double>>& figures) const {
   RaftWatch::add_figures(figures);
   add_call_figures(journal_, findings_, figures);
+}
+
+void Watch::add_signs(PremiseSigns& signs) const {
+  RaftWatch::add_signs(signs);
+  signs += streams_.findings().signs;
+  signs.add("lease_stored", has_stored_lease_);
 }
 
 void Watch::list_checks(CheckList& checks) const {

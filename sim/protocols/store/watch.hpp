@@ -30,6 +30,7 @@ class Watch : public RaftWatch {
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
   void list_checks(CheckList& checks) const;
+  void add_signs(PremiseSigns& signs) const;
 
  private:
   void look_at_leases(Instant now, NodeId node, const kv::Store& store);
@@ -42,6 +43,7 @@ class Watch : public RaftWatch {
   std::set<kv::LeaseId> leases_;  // in its store then
   LeaseTime lease_time_;
   bool has_true_clocks_ = !has_fault<ClockFault>(scenario_);
+  bool has_stored_lease_ = false;
 };
 
 }  // namespace lockstep::sim::store

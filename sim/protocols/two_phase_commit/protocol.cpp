@@ -21,6 +21,17 @@ struct Atomicity {
   }
 };
 
+sim::RuleTable rule_table() {
+  using enum sim::RuleKind;
+  return {{"atomicity",
+           safety,
+           "No node commits if any node aborts.",
+           {"delivered message",
+            {"messages_delivered"},
+            true,
+            "keep the coordinator and a participant running and connected"}}};
+}
+
 Protocol<Member> declare() {
   Protocol<Member> protocol("two_phase_commit");
   protocol.optional_members<author::Has::config, author::Has::role>();
@@ -41,7 +52,9 @@ namespace lockstep::sim {
 inline namespace built_in {
 
 Protocol two_phase_commit_protocol() {
-  return author::protocol_of(two_phase_commit::declare().definition());
+  Protocol protocol = author::protocol_of(two_phase_commit::declare().definition());
+  add_rules(protocol.format, two_phase_commit::rule_table());
+  return protocol;
 }
 
 }  // namespace built_in

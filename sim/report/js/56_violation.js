@@ -25,8 +25,10 @@ function violationView(explanation) {
   const moments = explanation.moments ?? [];
   const lead = rule === run.summary?.expected_violation ? 'Expected violation reproduced: ' : 'Invariant violated: ';
   const caveat = marks.some((mark) => mark.inferred) ? ' Inferred steps were chosen by matching the check’s message with the trace, and may be unrelated.' : '';
+  const sentence = run.summary?.violations?.find((one) => one.rule === rule)?.sentence;
   return element('div', {className: 'violation'},
     element('strong', {}, lead + rule), ' ', link(`at ${exactly(at)}`), `. ${explanation.text}`,
+    ...(sentence ? [element('div', {className: 'requirement'}, `The rule requires: ${sentence}`)] : []),
     ...marks.map((mark) => element('p', {}, ...markView(mark, link(`${stepOwner(mark.step)}, step ${count(steps.number[mark.step])}`, mark.step), ': '))),
     ...liesView(explanation.lies, link),
     ...moments.map((moment) => element('p', {}, letterView(moment), ' ', momentLink(moment), ' ', moment.text)),

@@ -65,6 +65,8 @@ function buildChecks() {
   buildTable('checks', [
     ['check', '', (check) => check.name],
     ['result', '', resultOf],
+    ['kind', '', (check) => check.kind ?? ''],
+    ['requirement', '', (check) => check.sentence ?? ''],
     ['reason', '', (check) => check.reason ?? ''],
     ['remedy', '', (check) => check.remedy ?? ''],
   ], checks, 60, '');

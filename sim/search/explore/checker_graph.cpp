@@ -179,6 +179,7 @@ const Checked& CheckerGraph::conclude(Shown shown) {
   Cluster& cluster = clusters_[shown.entry.cluster];
   const bool passed = shown.violations.empty();
   if (passed) shown.entry.checker->add_witnesses(witnesses_);
+  if (passed) shown.entry.checker->add_signs(signs_);
   // Without the order of the outputs, a row does not determine all that the remote checks see.
   if (passed && plan_.ordered_history && rules_.inputs != Inputs::step) cluster.holds = true;
   const Checked& result = passed ? add(std::move(shown.entry))

@@ -47,6 +47,7 @@ class CheckerGraph {
   [[nodiscard]] const CheckedRules& rules() const { return rules_; }
   [[nodiscard]] const std::vector<std::string>& unchecked() const { return unchecked_; }
   [[nodiscard]] const std::set<std::string>& witnesses() const { return witnesses_; }
+  [[nodiscard]] const PremiseSigns& signs() const { return signs_; }
   [[nodiscard]] Id size() const { return keys_.size(); }
 
  private:
@@ -89,6 +90,7 @@ class CheckerGraph {
   CheckedRules rules_;
   std::vector<std::string> unchecked_;
   std::set<std::string> witnesses_;
+  PremiseSigns signs_;
   std::deque<Entry> entries_;
   std::deque<Checked> failed_;
   Interned keys_, sequences_;

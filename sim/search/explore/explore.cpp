@@ -69,6 +69,7 @@ void describe_model(const Model& model, Report& report) {
   report.checker_states += model.checkers->size();
   report.witnesses.insert(model.checkers->witnesses().begin(), model.checkers->witnesses().end());
   report.random_use = std::max(report.random_use, model.nodes.random_use());
+  report.signs += model.checkers->signs();
   report.rules = model.checkers->rules();
   report.unchecked = model.checkers->unchecked();
   if (const auto chosen = promised_models(model.scenario); !chosen.empty()) {
@@ -90,6 +91,7 @@ void describe_model(const Model& model, Report& report) {
   for (Id id = 0; id < model.nodes.input_count(); ++id) {
     const Input& input = model.nodes.input(id);
     if (input.kind == Input::Kind::timer) report.timers.insert(input.name);
+    report.signs.add("messages_delivered", input.kind == Input::Kind::message);
   }
 }
 

@@ -70,6 +70,7 @@ struct Report {
   bool decided = false;  // some node of a Byzantine protocol reported a decision
   CheckList checks = {};
   CycleCoverage cycles = {};
+  PremiseSigns signs = {};  // besides `witnesses`
 };
 
 // Throws ScenarioError and NotDeterministic.

@@ -45,6 +45,7 @@ class ReplayingChecker final : public Checker {
   void add_witnesses(std::set<std::string>& seen) const override {
     seen.insert(witnesses_.begin(), witnesses_.end());
   }
+  void add_signs(PremiseSigns& signs) const override { signs += signs_; }
 
  private:
   struct Shown {
@@ -61,6 +62,7 @@ class ReplayingChecker final : public Checker {
       last(*checker);
       violations_ = checker->violations();
       checker->add_witnesses(witnesses_);
+      checker->add_signs(signs_);
     });
   }
 
@@ -68,6 +70,7 @@ class ReplayingChecker final : public Checker {
   std::vector<Shown> path_;
   std::vector<Violation> violations_;
   std::set<std::string> witnesses_;
+  PremiseSigns signs_;
 };
 
 }  // namespace

@@ -102,6 +102,7 @@ class DecisionChecker final : public Checker {
 
   std::vector<Violation>& violations() override { return inner_->violations(); }
   void add_witnesses(std::set<std::string>& seen) const override { inner_->add_witnesses(seen); }
+  void add_signs(PremiseSigns& signs) const override { inner_->add_signs(signs); }
   RemoteChecks* remote_checks() override { return inner_->remote_checks(); }
 
  private:

@@ -152,9 +152,11 @@ std::string why_undecided(const Scenario& scenario, const Report& report,
 void list_unchecked_rule(const Scenario& scenario, const std::string& rule, CheckList& checks) {
   const auto is_in = [&](const auto& rules) { return std::ranges::count(rules, rule) > 0; };
   // Only an expectation about a timed run asks for these.
-  if (is_guard(rule) || rule == "recovery" || rule == "progress" || rule == "steady leader" ||
-      rule == "follower left behind" || checks.entries().contains(rule))
-    return;
+  for (const RuleTiming timing : {RuleTiming::recovery, RuleTiming::progress,
+                                  RuleTiming::steady_leader, RuleTiming::stragglers}) {
+    if (has_timing(rule, timing)) return;
+  }
+  if (is_guard(rule) || checks.entries().contains(rule)) return;
   if (is_in(scenario.expect.may_violate)) {
     checks.waived(rule, "expect.may_violate");
   } else if (!plan_of(scenario).check_end && is_in(scenario.format->liveness_rules)) {
@@ -163,6 +165,21 @@ void list_unchecked_rule(const Scenario& scenario, const std::string& rule, Chec
     checks.skipped(rule, "a search has no time, clients or end of a run",
                    "try explore.check_end, or use run or fuzz");
   }
+}
+
+PremiseSigns signs_of(const Report& report) {
+  PremiseSigns signs = report.signs;
+  for (const std::string& witness : report.witnesses) signs.add(witness);
+  signs.add(decision_sign, report.decided);
+  signs.add(survivor_sign, report.counts.transitions > 0);
+  return signs;
+}
+
+// A goal or a required coverage condition is a check too, although the list does not have it.
+std::string strict_objection(const Scenario& scenario, const CheckList& checks) {
+  const Exploration& plan = plan_of(scenario);
+  const bool has_targets = !plan.goals.empty() || !plan.sometimes.empty();
+  return has_targets ? checks.unjudged_objection() : checks.strict_objection();
 }
 
 }  // namespace
@@ -182,8 +199,9 @@ void list_checks(const Scenario& scenario, Report& report) {
   list_cycle_checks(scenario, report);
   for (const std::string& rule : report.unchecked) list_unchecked_rule(scenario, rule, checks);
   if (!missing_decision(scenario, report).empty()) {
-    for (const char* rule : {"agreement", "integrity", "validity"}) {
-      if (checks.is_judged(rule)) checks.skipped(rule, no_decision_reason, "raise the bounds");
+    for (const std::string& rule : scenario.format->rules) {
+      if (has_timing(rule, RuleTiming::decisions) && checks.is_judged(rule))
+        checks.skipped(rule, no_decision_reason, "raise the bounds");
     }
   }
   for (const hosted::ConsistencyModel* model : promised_models(scenario)) {
@@ -191,6 +209,7 @@ void list_checks(const Scenario& scenario, Report& report) {
       checks.skipped(model->rule, "no read succeeded after a write", "raise explore.proposals");
   }
   hosted::list_unsearched_models(scenario, checks);
+  require_premises(*scenario.format, signs_of(report), checks);
   for (const Finding& violation : report.violations) {
     if (!is_guard(violation.name)) checks.judged(violation.name);
   }
@@ -203,7 +222,7 @@ void qualify_verdict(const Scenario& scenario, Report& report) {
   discount_idle_checks(scenario, report);
   list_checks(scenario, report);
   if (report.undecided.empty() && scenario.expect.strict)
-    report.undecided = report.checks.strict_objection();
+    report.undecided = strict_objection(scenario, report.checks);
   if (!report.undecided.empty()) return;
   if (!report.cycles.cut_by.empty())
     report.caveats.push_back(cut_cycles(report) + ", so a livelock may be missed");

@@ -135,6 +135,9 @@ class CheckerOf final : public Checker {
 
   std::vector<Violation>& violations() override { return watch_.violations(); }
   void add_witnesses(std::set<std::string>& seen) const override { watch_.add_witnesses(seen); }
+  void add_signs(PremiseSigns& signs) const override {
+    if constexpr (provides::add_signs<P>) watch_.add_signs(signs);
+  }
   RemoteChecks* remote_checks() override {
     if constexpr (requires { watch_.remote_checks(); }) return watch_.remote_checks();
     return nullptr;

@@ -68,6 +68,7 @@ class ClusterChecks {
     step_.watch.add_figures(outcome.figures);
     if constexpr (provides::complete_figures<P>)
       step_.watch.complete_figures(run_.now, run_.timeline, outcome);
+    add_signs(outcome.signs);
     run_.finish_outcome(outcome);
     if constexpr (provides::list_checks<P>) step_.watch.list_checks(outcome.checks);
     return outcome;
@@ -93,6 +94,15 @@ class ClusterChecks {
     state.elections += run_.vacancies.promotions();
     run_.timeline.note(run_.now, state);
     run_.recovery.note_service(state.serves, run_.now, run_.channels.counts.last_loss);
+  }
+
+  [[gnu::cold]] void add_signs(PremiseSigns& signs) {
+    if (run_.scenario.format == nullptr || run_.scenario.format->rule_table.empty()) return;
+    const auto view = step_.cluster();
+    signs.add(survivor_sign,
+              std::ranges::any_of(view.groups, [](const auto& set) { return !set.empty(); }));
+    signs.add_operations(run_.load.history());
+    if constexpr (provides::add_signs<P>) step_.watch.add_signs(signs);
   }
 
   [[gnu::cold]] void note_liveness() {

@@ -290,6 +290,7 @@ void GroupsProtocol::judge_clients(const std::vector<sim::HistoryOperation>& his
   sim::store::Findings found;
   sim::sharded::check_calls(calls_.journal.calls(), found);
   found.witnesses.erase("dependencies_found");
+  outcome.signs += found.signs;
   conclusion.witnesses.insert(found.witnesses.begin(), found.witnesses.end());
   conclusion.violations.insert(conclusion.violations.end(), found.violations.begin(),
                                found.violations.end());

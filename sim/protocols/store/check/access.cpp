@@ -62,6 +62,7 @@ void judge_admission(const Call& call, const Admission& admission, Findings& fin
     return named(call) +
            (by == kv::anybody ? " without a token" : " with token " + std::to_string(by.value()));
   };
+  findings.signs.add("token_used", call.asked.by != kv::anybody);
   const bool is_unknown = call.is_refused_as(kv::Why::unknown_token);
   if (admission.ended != nullptr && admission.ended->ended < call.sent) {
     if (is_unknown)

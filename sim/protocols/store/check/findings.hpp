@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/check/history.hpp"
+#include "sim/world/premise_signs.hpp"
 
 namespace lockstep::sim::store {
 
@@ -19,6 +20,7 @@ struct Findings {
   std::uint64_t searched = 0;      // calls for which an order was found
   std::uint64_t dependencies = 0;  // between transactions on lists, real time aside
   std::uint64_t changes_told = 0;
+  PremiseSigns signs = {};
 
   void broke(const char* rule, std::string text, Instant at) {
     const auto is_same = [rule](const Violation& one) { return one.rule == rule; };

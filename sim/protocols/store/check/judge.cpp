@@ -87,6 +87,7 @@ Findings judge_calls(const Scenario& scenario, const Journal& journal,
   if (findings.searched > 0) findings.witnesses.insert("order_searched");
   if (findings.dependencies > 0) findings.witnesses.insert("dependencies_found");
   if (findings.changes_told > 0) findings.witnesses.insert("changes_told");
+  outcome.signs += findings.signs;
   return findings;
 }
 

@@ -164,6 +164,7 @@ void LeaseCheck::note_transaction(const Call& call, const kv::Transaction& wish)
 void LeaseCheck::note_fence(const Call& call, const kv::Fence& fence) {
   const Holding* const holding = holding_of(fence);
   if (holding == nullptr) return;
+  findings_.signs.add("fenced_write");
   if (const auto* fenced = call.got<kv::FencedOut>()) {
     findings_.witnesses.insert("write_fenced_out");
     if (fenced->newest.epoch > fence.token.epoch) findings_.witnesses.insert("lock_taken_over");
@@ -200,6 +201,7 @@ void LeaseCheck::judge(kv::LeaseId id, const Life& life) {
   const auto lease = [&] {
     return "lease " + std::to_string(id.value()) + " of " + to_text(life.ttl);
   };
+  findings_.signs.add("lease_granted");
   if (life.alive && life.ended && life.ended->when < life.alive->when) {
     findings_.broke("lease outlives its end",
                     lease() + " has ended by " + source(*life.ended) +

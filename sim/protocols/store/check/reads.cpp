@@ -14,6 +14,13 @@ std::optional<kv::Revision> revision_told(const Call& call) {
   return std::nullopt;
 }
 
+bool has_read(const Call& call) {
+  const auto* const committed = call.got<kv::Committed>();
+  return call.got<kv::Page>() != nullptr ||
+         (committed != nullptr && call.steps_taken() != nullptr &&
+          std::ranges::count(*call.steps_taken(), kv::Verb::get, &kv::Step::verb) > 0);
+}
+
 std::string at_revision(kv::Revision revision) {
   return " at revision " + std::to_string(revision.value());
 }
@@ -114,6 +121,7 @@ void check_revisions(const Journal& journal, Findings& findings) {
     }
     const auto told = revision_told(call);
     if (!told) continue;
+    findings.signs.add("revision_returned", highest != nullptr);
     answers.emplace(call.ended, &call);
     const bool is_write = call.got<kv::Committed>() != nullptr;
     const Call* other = is_write ? writes.emplace(*told, &call).first->second : &call;
@@ -137,6 +145,7 @@ void check_reads(const Journal& journal, const Ledger& ledger, Findings& finding
     } else if (call.steps_taken() != nullptr) {
       flaw = flaw_of_gets(ledger, call);
     }
+    findings.signs.add("read_returned", has_read(call));
     if (flaw.empty()) continue;
     findings.broke("read differs", named(call) + at_revision(*revision_told(call)) + " " + flaw,
                    call.ended.at);

@@ -1,0 +1,129 @@
+#include "sim/scenario/rule_table.hpp"
+
+#include <algorithm>
+#include <string>
+
+#include "core/base/check.hpp"
+#include "sim/scenario/formats.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+RuleTable make_general_rules() {
+  using enum RuleKind;
+  using enum RuleTiming;
+  const RulePremise any_run{"run"}, decision{"decision of an honest node"};
+  return {
+      {"linearizability",
+       safety,
+       "Each operation on a single key appears to take effect at one instant between its request "
+       "and its response.",
+       {"successful read of a write that it had to see"},
+       history},
+      {"recovery",
+       liveness,
+       "After the last fault, the protocol serves again within expect.recovers_within.",
+       {"run that reaches this deadline or recovers"},
+       recovery},
+      {"steady leader",
+       liveness,
+       "Once the cluster has recovered from the last fault, no other leader is elected.",
+       {"fault-free period with expect.steady"},
+       steady_leader},
+      {"follower left behind",
+       liveness,
+       "Every follower that the leader reaches catches up with what was committed when the faults "
+       "ended.",
+       {"fault-free period with expect.steady"},
+       stragglers},
+      {"agreement", safety, "No two honest nodes decide different values for the same slot.",
+       decision, decisions},
+      {"integrity", safety, "An honest node never changes its decision for a slot.", decision,
+       decisions},
+      {"validity", safety, "An honest node decides only a value that was proposed.", decision,
+       decisions},
+      {"progress",
+       liveness,
+       "After the last fault, the honest nodes make progress within calm.progress_within.",
+       {"run that reaches this deadline or makes progress"},
+       progress},
+      {"internal check", safety,
+       "No assertion fails in the protocol's code or in Lockstep, and every message is accounted "
+       "for.",
+       any_run, guard},
+      {"machine failure", safety,
+       "No step of a node throws an exception, crashes or fails to return.", any_run, guard},
+      {"message storm", safety,
+       "The nodes do not exchange messages without end, or multiply them without bound.", any_run,
+       guard},
+      {"malformed reply", safety,
+       "Each reply of a service has the form that its operation requires.", any_run, guard},
+      {"shared state",
+       safety,
+       "A node's steps depend only on its own state and events, and not on memory that it shares "
+       "with another node.",
+       {"run whose steps can be repeated"},
+       automatic},
+      {"repeatability",
+       safety,
+       "Two runs of the servers with the same seed are equal.",
+       {"seed that ran twice"},
+       automatic},
+      {"later rounds",
+       liveness,
+       "The final reads succeed between the rounds of faults, so that the next round can start.",
+       {"run with several rounds"},
+       automatic}};
+}
+
+const RuleSpec* find_row(const RuleTable& table, std::string_view name) {
+  const auto found = std::ranges::find(table, name, &RuleSpec::name);
+  return found == table.end() ? nullptr : &*found;
+}
+
+}  // namespace
+
+void add_rules(ProtocolFormat& format, const RuleTable& rows) {
+  const auto add_name = [](std::vector<std::string>& names, std::string_view name) {
+    if (std::ranges::count(names, name) == 0) names.emplace_back(name);
+  };
+  for (const RuleSpec& row : rows) {
+    if (find_row(format.rule_table, row.name) != nullptr) continue;
+    format.rule_table.push_back(row);
+    add_name(format.rules, row.name);
+    if (row.timing == RuleTiming::quiet) add_name(format.liveness_rules, row.name);
+  }
+}
+
+const RuleSpec* find_general_rule(std::string_view name) {
+  static const RuleTable table = make_general_rules();
+  return find_row(table, name);
+}
+
+const RuleSpec& general_rule(std::string_view name) {
+  const RuleSpec* const rule = find_general_rule(name);
+  check(rule != nullptr, "a table of rules refers only to general rules that exist");
+  return *rule;
+}
+
+bool has_timing(std::string_view name, RuleTiming timing) {
+  const RuleSpec* const rule = find_general_rule(name);
+  return rule != nullptr && rule->timing == timing;
+}
+
+const RuleSpec* find_rule(const ProtocolFormat& format, std::string_view name) {
+  if (const RuleSpec* const own = find_row(format.rule_table, name)) return own;
+  const RuleSpec* const rule = find_general_rule(name);
+  if (rule == nullptr) return nullptr;
+  // A user's invariant may have the name of a general rule that does not apply to the protocol.
+  switch (rule->timing) {
+    case RuleTiming::decisions:
+    case RuleTiming::progress: return format.byzantine ? rule : nullptr;
+    case RuleTiming::history: return format.has_clients ? rule : nullptr;
+    case RuleTiming::steady_leader:
+    case RuleTiming::stragglers: return format.definition ? nullptr : rule;
+    default: return rule;
+  }
+}
+
+}  // namespace lockstep::sim
