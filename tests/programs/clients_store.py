@@ -7,6 +7,7 @@ import time
 NODE, FLAW = sys.argv[1:]
 BEGAN = time.monotonic()
 values, before, versions = {}, {}, {}
+denied = set()
 requests = 0
 
 
@@ -21,8 +22,12 @@ def write(method, key, query, body):
     versions.pop(key, None)
     if method != "DELETE":
         kept = (before[key] or "") if method == "POST" else ""
-        values[key], versions[key] = kept + body + ("\n" if name == "add" else ""), requests
-    return 503 if FLAW == "denies" and requests % 5 == 0 else 200
+        copies = 2 if FLAW == "doubles" and requests % 5 == 0 else 1
+        values[key], versions[key] = kept + (body + ("\n" if name == "add" else "")) * copies, requests
+    if FLAW in ("denies", "disputes") and requests % 5 == 0:
+        denied.add(body)
+        return 503
+    return 200
 
 
 def answer(method, target, body):
@@ -31,14 +36,22 @@ def answer(method, target, body):
     if NODE != "n1":
         if method == "GET" and (FLAW == "diverges" or (FLAW == "lags" and age < 6)):
             return 404, "", ""
+        if method == "GET" and FLAW == "disputes":
+            target += "?acknowledged"
         return (503, "", "") if FLAW == "leads" else (307, f"Location: http://n1:8000{target}\r\n", "")
     if age > 1.5 and (FLAW == "dies" or (FLAW == "freezes" and method != "GET")):
         return 503, "", "no leader"
     if (FLAW == "stalls" and 0.5 < age < 1.8) or (FLAW == "rarely" and 0.1 < age < 2):
         return 503, "", "no leader"
+    if FLAW == "fades" and 0.7 < age < 2.5:
+        return 503, "", "no leader"
     if method != "GET":
         return write(method, key, query, body), "", ""
     value = (before if FLAW == "stale" and age < 1.5 else values).get(key)
+    if query == "acknowledged" and value:
+        value = "\n".join(element for element in value.split() if element not in denied)
+    if FLAW == "invents" and age < 1.5 and requests % 5 == 0:
+        value = (value or "") + "ghost"
     return (404, "", "") if value is None else (200, f"ETag: {versions.get(key)}\r\n", value)
 
 

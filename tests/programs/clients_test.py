@@ -31,6 +31,10 @@ def careless(habit, **more):
     return {"command": ["python3", "-S", str(HERE / "clients_careless.py"), habit], **more}
 
 
+def shortcuts(copies, *local, **more):
+    return {"command": ["python3", "-S", str(HERE / "clients_shortcuts.py"), str(copies), *local], **more}
+
+
 class Cases:
     def __init__(self, program, folder):
         self.program, self.folder, self.checks = program, folder, Checks()
@@ -80,6 +84,70 @@ def wrong_histories(cases):
                "violated", "lost write: #", "through n2 found nothing")
 
 
+def values_of_reads(cases):
+    http, sets, strict = {"http": HTTP}, {"http": SETS}, {**UNORDERED, "strict": True}
+    appends = {"mix": {"append": 1, "get": 1}}
+    for name, client, load in (("set", sets, {}), ("list", http, appends)):
+        cases.ends(f"a correct {name}", cases.run("none", client, expect=strict, **load), "pass", "duplicate value")
+        cases.ends(f"a {name} has an element twice", cases.run("doubles", client, expect=UNORDERED, **load),
+                   "violated", "duplicate value: the read #", "twice, although #")
+    for name, client, load in (("set", sets, {}), ("list", http, appends), ("register", http, {})):
+        cases.ends(f"an early read of a {name} invents a value", cases.run("invents", client, expect=UNORDERED, **load),
+                   "violated", "unwritten value: the read #", "ghost")
+    cases.ends("they can be allowed", cases.run("doubles", sets, expect={**strict, "ignore": ["duplicate value"]}),
+               "pass")
+    few = {"clients": 1, "rate": "10 /s", **appends}
+    cases.ends("a client program sends once", cases.run("doubles", shortcuts(1), expect=UNORDERED, **few), "violated",
+               "duplicate value: ")
+    cases.ends("a client program retries", cases.run("none", shortcuts(2), expect=strict, **few), "pass",
+               "warning: the read #", "may have sent that write again")
+    cases.ends("the advice names the model of sets", cases.run("none", sets), "pass", '"consistency": "linearizable"')
+
+
+def disagreement(cases):
+    def run(**expect):
+        return cases.run("disputes", {"http": SETS}, nodes=2, expect={**UNORDERED, **expect}, mix={"add": 1})
+
+    cases.ends("nodes that disagree cause a warning", run(), "pass", "warning: the nodes still disagree on the key k")
+    cases.ends("strict mode asks for a decision", run(strict=True), "undecided", "convergence was never judged")
+    cases.ends("they may disagree", run(strict=True, ignore=["convergence"]), "pass")
+    cases.ends("they must converge", run(consistency="convergence"), "violated", "convergence: ")
+    cases.ends("linearizability implies that", run(linearizable=True), "violated", "linearizability: ")
+
+
+def contact(cases):
+    def run(*local, **more):
+        return cases.run("none", shortcuts(1, *local, operations=["ping"]), **{"clients": 1, "rate": "10 /s", **more})
+
+    cases.ends("a client that asks the server", run(expect={"strict": True}), "pass")
+    offline = run("put", "get", clients=2)
+    cases.ends("a client that never does", offline, "undecided", "no operation reached a server")
+    cases.checks.that("linearizability" not in offline.out.partition("\nchecked: ")[2].partition("\n")[0],
+                      "its history does not count as checked", offline.out)
+    cases.ends("a client that reads from its memory", run("get"), "undecided", "a final read did not reach a server",
+               "successful 'get' operations did not reach a server")
+    cases.ends("only an own operation reaches the server", run("put", "get", mix={"put": 1, "get": 1, "ping": 1}),
+               "undecided", "no write reached a server")
+    cases.ends("only an own operation does not", run("ping", mix={"put": 1, "get": 1, "ping": 1}), "pass",
+               "successful 'ping' operations did not reach a server")
+
+
+def own_rules(cases):
+    def listed(mix, *local):
+        client = shortcuts(1, *local, operations=["ping"], rules=["any", "echo"], exercised_by={"echo": ["ping"]})
+        cases.run("none", client, clients=1, rate="10 /s", mix=mix)
+        run, = cases.folder.glob("results/runs/*/latest")
+        checks = json.loads((run / "summary.json").read_text())["checks"]
+        return {one["name"]: one["judged"] for one in checks if one["name"] in client["rules"]}
+
+    both = {"put": 1, "ping": 1}
+    cases.checks.equal(listed(both), {"any": True, "echo": True}, "own rules are checked by their operations")
+    cases.checks.equal(listed({"put": 1}), {"any": True}, "a rule on an unused operation is not listed")
+    cases.checks.equal(listed(both, "ping"), {"any": True, "echo": False}, "its operation must reach a server")
+    cases.checks.equal(listed(both, "ping", "put"), {"any": False, "echo": False}, "so must any operation")
+    cases.ends("the rule must exist", cases.run("none", shortcuts(1, exercised_by={"echo": ["get"]})), 65, "echo")
+
+
 def missing_evidence(cases):
     http = {"http": HTTP}
     cases.ends("final reads fail", cases.run("dies", http), "violated", "recovery: the final get", "no leader")
@@ -91,6 +159,10 @@ def missing_evidence(cases):
     cases.ends("writes do not recover", cases.run("freezes", http), "violated", "recovery: the final put")
     cases.ends("the load stalls", cases.run("stalls", http, expect={"recovers_within": "500 ms"}), "violated",
                "recovery: no operation succeeded")
+    cases.ends("without a deadline, that is a warning", cases.run("stalls", http, backoff="10 ms"), "pass",
+               "warning: no operation succeeded for", "although no fault was in effect")
+    cases.ends("so is a stall until the end of the workload", cases.run("fades", http), "pass",
+               "warning: no operation succeeded for", "until the end of the workload")
     cases.ends("too little succeeds", cases.run("rarely", {**http, "min_success": "30%"}), "undecided", "too few")
     cases.ends("only the leader reads", cases.run("leads", {**http, "final_reads": "any"}, nodes=2), "pass")
     cases.ends("a wrong path is not the server's fault",
@@ -146,7 +218,8 @@ def models(cases):
 def main():
     with tempfile.TemporaryDirectory() as folder:
         cases = Cases(program_from_arguments(__doc__), pathlib.Path(folder))
-        for group in (templates, wrong_histories, missing_evidence, programs, models):
+        for group in (templates, wrong_histories, values_of_reads, disagreement, contact, own_rules,
+                      missing_evidence, programs, models):
             group(cases)
         return cases.checks.finish()
 

@@ -59,6 +59,23 @@ class ReadOnlyMapping:
         self.sync()
 
 
+class GuardedMapping:
+    """Makes its mapping writable only during a write, and does not sync it."""
+    def load(self):
+        import ctypes
+        self.file, self.ctypes, self.libc = durable_file("db", 512), ctypes, ctypes.CDLL(None)
+        self.libc.mmap.restype = ctypes.c_void_p
+        self.address = ctypes.c_void_p(self.libc.mmap(None, 512, mmap.PROT_READ, mmap.MAP_SHARED, self.file, 0))
+        return decode(os.read(self.file, 512))
+
+    def save(self, data):
+        self.libc.mprotect(self.address, 512, mmap.PROT_READ | mmap.PROT_WRITE)
+        self.ctypes.memmove(self.address, encode(data), 512)
+        self.libc.mprotect(self.address, 512, mmap.PROT_READ)
+        if FIXED:
+            self.libc.msync(self.address, 512, 4)  # MS_SYNC
+
+
 class OtherFileSystem(ReadOnlyMapping):
     """Calls syncfs() on a file system that does not have its file."""
     def load(self):

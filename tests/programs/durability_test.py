@@ -26,7 +26,7 @@ def store(name, *faults, **top):
 
 def guarantees(cases):
     for name, *faults in (["MsyncRange"], ["DsyncHeader"], ["RenameThenFdatasync"], ["ReadOnlyMapping"],
-                          ["OtherFileSystem"],
+                          ["OtherFileSystem"], ["GuardedMapping"],
                           ["RetriedSync", {"at": "1500 ms", "fail_sync": "n1"}],
                           ["ShortWrite", {"at": "1500 ms", "full_disk": "n1", "for": "1 s"}]):
         cases.run(name, store(name, *faults, CRASH), 1, "lost write")

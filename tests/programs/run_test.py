@@ -152,6 +152,29 @@ def exits(cases):
     cases.run("a host without ptrace", scenario(), 65, "cannot supervise programs", preexec_fn=lambda: forbid("ptrace"))
 
 
+def exercised_rules(cases):
+    def checked(what, content):
+        checks = cases.run(what, content, 0, flags=("--fabric", "loop", "--strict")).summary["checks"]
+        return {one["name"] for one in checks if one["judged"]} - {"lost write", "unwritten value", "linearizability",
+                                                                   "recovery", "server stuck"}
+
+    at, usual = {"at": "300 ms", "for": "100 ms"}, {"server crashed", "server exited"}
+    for what, content, rules in (
+            ("a kill", scenario({**at, "kill": "n1"}), usual | {"restart"}),
+            ("a fault that restarts nothing", scenario({**at, "isolate": "n1"}), usual),
+            ("servers that may always exit", scenario(config={"on_exit": "restart"}), set()),
+            ("a run that is never free of faults", scenario(network={"loss": "1/1000"}), {"server crashed"})):
+        cases.equal(checked(what, content), rules, f"the rules that {what} exercises")
+
+
+def excused_exits(cases):
+    script = "if rm running; then echo 'the log is damaged' >&2; kill -ABRT $$; fi; : > running; exec ./store 8000 sync"
+    config = {"command": ["sh", "-c", script], "files": {"log": "", "store": {"copy": "store"}}}
+    run = cases.run("a restart fails once", scenario({"at": "1 s", "kill": "n1"}, config=config), 0,
+                    "warning: n1 was started again after it was killed by signal 6", "the log is damaged")
+    cases.that("crashed_start" in [one["kind"] for one in run.summary["remarks"]], "it is a remark", run.summary)
+
+
 def keys(cases):
     (cases.folder / "model.txt").write_text("{all(;):{name}={address}:{port.peer}} {{name}} {other}\n")
     (cases.folder / "show.sh").write_text('cat made inline model "$1"; shift; printf "[%s]" "$GREETING" "$@"; echo\n')
@@ -229,5 +252,5 @@ def run_groups(script, *groups):
 
 
 if __name__ == "__main__":
-    sys.exit(run_groups("run_test.py", process_faults, network_faults, disk_faults, triggers, exits, keys, own_verb,
-                        commands))
+    sys.exit(run_groups("run_test.py", process_faults, network_faults, disk_faults, triggers, exits, exercised_rules,
+                        excused_exits, keys, own_verb, commands))

@@ -4,6 +4,7 @@
 // client turns operations into traffic, through its own transport or through a supervised program.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -50,6 +51,11 @@ class Client {
   // with `outcome`, `found`, `swapped`, `reason` and `parts` filled in. Every operation must end,
   // if only by a timeout. Returns the time of the next call if nothing happens before.
   virtual std::optional<Instant> advance(Instant now, std::vector<HistoryOperation>& ended) = 0;
+
+  // Precedes advance() if a server has sent data, or has closed a connection.
+  virtual void note_answer(bool has_data) = 0;
+  // Follows advance() if the machine has sent data to servers, on that many connections.
+  virtual void note_requests(std::size_t connections) = 0;
 };
 
 // The clients of one run.
@@ -75,8 +81,8 @@ class Clients {
   // After the last final operation. Another round can follow only if this is true.
   [[nodiscard]] virtual bool has_recovered(const std::vector<HistoryOperation>& history) const = 0;
   virtual void begin_round() = 0;
-  // Checks the history. Fills in `outcome.checks` for each of client_rules(), and may make the
-  // verdict undecided. No fault was in effect from `healthy_since` on.
+  // Checks the history. Lists in `outcome.checks` those of client_rules() and own_rules() that
+  // apply, and may make the verdict undecided. No fault was in effect from `healthy_since` on.
   virtual void judge(const std::vector<HistoryOperation>& history, Instant healthy_since,
                      Instant now, const RunOptions& options, std::vector<Violation>& violations,
                      Outcome& outcome) = 0;
@@ -90,6 +96,7 @@ class Clients {
 [[nodiscard]] std::shared_ptr<const ClientSettings> read_client_settings(Reader& client,
                                                                          std::uint32_t nodes);
 [[nodiscard]] bool reads_first_contents(const ClientSettings& client);
+[[nodiscard]] const std::vector<std::string>& own_rules(const ClientSettings& client);
 // Null for a built-in client.
 [[nodiscard]] const Program* program_of(const ClientSettings& client);
 // Refuses a workload that the client cannot serve, or adjusts its defaults. Throws ScenarioError.

@@ -1,5 +1,6 @@
 #include "sim/hosted/programs/client_seat.hpp"
 
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -22,8 +23,12 @@ void ClientSeat::step(const Event<ClientAlphabet>& event, Effects<ClientAlphabet
     computer_.stop();
     client_ = clients->make(id_, *this, state.seed_for(Purpose::client, id_.value()));
   }
-  if (const auto* received = std::get_if<Received<Message>>(&event))
+  if (const auto* received = std::get_if<Received<Message>>(&event)) {
     computer_.deliver(received->from, received->message);
+    const Packet& packet = *packet_in(received->message);
+    if (!packet.bytes.empty() || packet.kind == PacketKind::fin)
+      client_->note_answer(!packet.bytes.empty());
+  }
   if (const auto* asked = std::get_if<Requested<Nothing>>(&event)) {
     const HistoryOperation& operation = state.load.operation(asked->id.value());
     site_.recorder.invoked(operation);
@@ -31,8 +36,13 @@ void ClientSeat::step(const Event<ClientAlphabet>& event, Effects<ClientAlphabet
   }
   std::vector<HistoryOperation> ended;
   const std::optional<Instant> due = client_->advance(state.now, ended);
-  for (auto& [to, message] : computer_.take_packets())
+  std::set<std::pair<NodeId, std::uint16_t>> connections;
+  for (auto& [to, message] : computer_.take_packets()) {
+    if (const Packet& packet = *packet_in(message); !packet.bytes.empty())
+      connections.emplace(to, packet.from.port);
     effects.emplace_back(Send<Message>{to, std::move(message)});
+  }
+  if (!connections.empty()) client_->note_requests(connections.size());
   for (HistoryOperation& operation : ended) {
     const std::size_t place = operation.id - 1;
     site_.recorder.ended(operation);

@@ -19,6 +19,32 @@
 namespace lockstep::sim::programs {
 namespace {
 
+constexpr RemarkKind unmodelled_behaviour{"unmodelled_behaviour"};
+constexpr RemarkKind unknown_host{"unknown_host"};
+
+std::string names_of_machines(const std::set<NodeId>& machines) {
+  std::vector<std::string> names;
+  for (const NodeId id : machines) names.push_back(display_name(id));
+  return fmt::format("{}", fmt::join(names, " "));
+}
+
+// A sentence for each predicate. If there are many, one without a predicate stands for the rest.
+std::vector<std::pair<std::string, std::string>> unmodelled_sentences(
+    const std::map<std::string, std::set<NodeId>>& unmodelled) {
+  std::vector<std::pair<std::string, std::string>> sentences;
+  for (const auto& [predicate, machines] : unmodelled) {
+    sentences.emplace_back(
+        predicate, fmt::format("the program on {} {}", names_of_machines(machines), predicate));
+  }
+  constexpr std::size_t most = 12;
+  if (sentences.size() > most) {
+    sentences[most - 1] = {
+        "", fmt::format("{} more things are not modelled", sentences.size() - most + 1)};
+    sentences.resize(most);
+  }
+  return sentences;
+}
+
 Message labelled(NodeId from, NodeId to, Packet&& packet) {
   const bool has_bytes = !packet.bytes.empty();
   if (has_bytes && is_client(from)) return Carried<Traffic::request>{std::move(packet)};
@@ -122,16 +148,21 @@ void Recorder::unknown_name(NodeId who, const std::string& name) {
     unknown_names_[name].insert(who);
 }
 
-std::vector<std::string> Recorder::unknown_name_lines() const {
-  std::vector<std::string> lines;
+std::map<std::string, std::string> Recorder::unknown_name_lines() const {
+  std::map<std::string, std::string> lines;
   for (const auto& [name, machines] : unknown_names_) {
-    std::vector<std::string> names;
-    for (const NodeId id : machines) names.push_back(display_name(id));
-    lines.push_back(fmt::format(
+    const std::string shown = text::one_line(name);
+    lines[shown] = fmt::format(
         "{} did not find the host {}; if it is a node, add the name to config.host_names",
-        fmt::join(names, " "), in_quotes(text::one_line(name))));
+        names_of_machines(machines), in_quotes(shown));
   }
   return lines;
+}
+
+void Recorder::add_remarks(Remarks& remarks) const {
+  for (const auto& [predicate, sentence] : unmodelled_sentences(unmodelled_))
+    remarks.add(unmodelled_behaviour, text::one_line(sentence), text::one_line(predicate));
+  for (const auto& [name, line] : unknown_name_lines()) remarks.add(unknown_host, line, name);
 }
 
 void Recorder::begin_step() {
@@ -232,16 +263,8 @@ void Recorder::end_node_step(std::uint32_t node, std::string_view role) {
 
 std::string Recorder::unmodelled_text() const {
   std::vector<std::string> clauses;
-  for (const auto& [predicate, machines] : unmodelled_) {
-    std::vector<std::string> names;
-    for (const NodeId id : machines) names.push_back(display_name(id));
-    clauses.push_back(fmt::format("the program on {} {}", fmt::join(names, " "), predicate));
-  }
-  constexpr std::size_t most = 12;
-  if (clauses.size() > most) {
-    clauses[most - 1] = fmt::format("{} more things are not modelled", clauses.size() - most + 1);
-    clauses.resize(most);
-  }
+  for (const auto& [predicate, sentence] : unmodelled_sentences(unmodelled_))
+    clauses.push_back(sentence);
   return fmt::format("{}", fmt::join(clauses, ", and "));
 }
 

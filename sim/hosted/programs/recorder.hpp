@@ -58,8 +58,11 @@ class Recorder {
   }
 
   void unknown_name(NodeId who, const std::string& name);
-  // One line for each host name that was looked up in vain.
-  [[nodiscard]] std::vector<std::string> unknown_name_lines() const;
+  // A line for each host name that was looked up in vain.
+  [[nodiscard]] std::map<std::string, std::string> unknown_name_lines() const;
+
+  // Adds the unmodelled things and the unknown names.
+  void add_remarks(Remarks& remarks) const;
 
   // Passes a line of the simulator's trace on to the caller, unless it is of no interest.
   void pass_on(TraceLine&& line);

@@ -143,6 +143,8 @@ void Server::start_next() {
 std::optional<supervisor::Step> Server::run_programs() {
   if (start_due_ && *start_due_ <= clock_) start_next();
   if (!computer_.is_running()) return std::nullopt;
+  record_.has_run = true;
+  if (site_.phase == Phase::test && has_met_no_fault()) record_.has_run_without_fault = true;
   return computer_.run({});
 }
 
@@ -153,6 +155,7 @@ void Server::judge(const supervisor::Step& step) {
   if (step.guest_ended) follow_once(*step.guest_ended);
   if (is_ready_ || !looks_ready()) return;
   is_ready_ = was_ever_ready_ = true;
+  if (!is_in_first_start()) record_.has_restarted = true;
   ready_since_ = site_.run.now;
 }
 
@@ -202,7 +205,7 @@ void Server::judge_crash(const std::string& process) {
   const std::string what = fmt::format("lost its process {} at {}{}", text::one_line(process),
                                        to_text(site_.run.now), quoted_log());
   if (!is_excused) return violate(crashed_rule, what);
-  if (first_crash_.empty()) first_crash_ = what;
+  record_.lost_processes.add(what);
 }
 
 bool Server::looks_ready() const {
@@ -215,6 +218,10 @@ bool Server::has_met_no_fault() const {
   const Scenario& scenario = site_.scenario;
   return site_.phase != Phase::test || (site_.run.faults.strike_number() == 0 &&
                                         scenario.down.empty() && scenario.network.loss.never());
+}
+
+bool Server::is_in_first_start() const {
+  return orders_to_start_ == 1 && record_.exits.count + record_.crashed_starts.count == 0;
 }
 
 void Server::judge_end(const supervisor::Step& step) {
@@ -257,8 +264,10 @@ void Server::judge_end(const supervisor::Step& step) {
                         most_exits_in_calm, what));
   } else if (!is_excused && (has_crashed || has_met_no_fault())) {
     violate(has_crashed ? crashed_rule : exited_rule, what);
-  } else if (exits_++ == 0) {
-    first_exit_ = what;
+  } else if (has_crashed && !is_allowed && !computer_.has_disk_trouble()) {
+    record_.crashed_starts.add(what);
+  } else {
+    record_.exits.add(what);
   }
   if (was_preparing) wipe();
   start_due_ = clock_ + restart_delay;
@@ -285,7 +294,7 @@ void Server::check_start(std::optional<Instant> calm_since) {
   const std::string problem = awaited_sign() + " after " + to_text(settings_.start_timeout);
   // Faults are not to blame if they came late, or never ended the server.
   if (site_.phase != Phase::test ||
-      (!was_ever_ready_ && (had_fair_start_ || (orders_to_start_ == 1 && exits_ == 0)))) {
+      (!was_ever_ready_ && (had_fair_start_ || is_in_first_start()))) {
     if (!is_prepared()) refuse("prepare", problem, "correct the command, or raise start_timeout");
     refuse(settings_.ready.empty() ? "ports" : "ready", problem,
            "make the command agree with this key, or raise start_timeout");
@@ -300,8 +309,8 @@ void Server::refuse(const char* key, const std::string& problem, const std::stri
                                                              : launch.prepare[prepared_];
   std::string notes = site_.recorder.unmodelled_text();
   if (!notes.empty()) notes.insert(0, "\n  note: ");
-  for (const std::string& line : site_.recorder.unknown_name_lines()) notes += "\n  note: " + line;
-  if (!first_crash_.empty()) notes += "\n  note: it " + first_crash_;
+  for (const auto& [name, line] : site_.recorder.unknown_name_lines()) notes += "\n  note: " + line;
+  if (record_.lost_processes.count > 0) notes += "\n  note: it " + record_.lost_processes.first;
   throw FailedStart({site_.scenario.file,
                      {},
                      std::string("config.") + key,
@@ -326,18 +335,6 @@ void Server::violate(const char* rule, const std::string& predicate) {
         run.report(violation);
         run.stopped = run.stopped || stops;
       });
-}
-
-std::vector<std::string> Server::notes() const {
-  std::vector<std::string> lines;
-  if (exits_ > 0) {
-    lines.push_back(fmt::format(
-        "note: {} was started again after {}, when it {}", display_name(id_),
-        exits_ == 1 ? "one exit" : fmt::format("{} exits, first", exits_), first_exit_));
-  }
-  if (!first_crash_.empty())
-    lines.push_back(fmt::format("note: {} {}", display_name(id_), first_crash_));
-  return lines;
 }
 
 }  // namespace lockstep::sim::programs

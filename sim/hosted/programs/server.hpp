@@ -16,6 +16,24 @@ inline constexpr const char *crashed_rule = "server crashed", *exited_rule = "se
 
 inline constexpr const char* once_verb = "once";
 
+// The exits or crashes of one kind that were no violations.
+struct ExcusedEnds {
+  std::uint32_t count = 0;
+  std::string first;  // a predicate, such as "exited with code 1 at 2 s"
+
+  void add(const std::string& predicate) {
+    if (count++ == 0) first = predicate;
+  }
+};
+
+// What a server has gone through in a run.
+struct ServerRecord {
+  bool has_run = false, has_run_without_fault = false, has_restarted = false;
+  ExcusedEnds exits;
+  ExcusedEnds crashed_starts;  // with a stack trace or abort(), and without a disk error
+  ExcusedEnds lost_processes;
+};
+
 // A server that fails before any fault is a mistake in the scenario, and throws ScenarioError.
 class Server {
  public:
@@ -41,8 +59,7 @@ class Server {
   [[nodiscard]] bool is_ready() const { return is_ready_ || has_finished_; }
   [[nodiscard]] bool has_finished() const { return has_finished_; }  // and stays down
   [[nodiscard]] Instant ready_since() const { return ready_since_; }
-  // Lines for the verdict about the exits and crashes that were no violations.
-  [[nodiscard]] std::vector<std::string> notes() const;
+  [[nodiscard]] const ServerRecord& record() const { return record_; }
   // Why a limit of Lockstep has ended the run, or an empty string.
   [[nodiscard]] const std::string& limit_met() const { return limit_met_; }
 
@@ -60,6 +77,7 @@ class Server {
   [[nodiscard]] bool looks_ready() const;
   [[nodiscard]] std::string awaited_sign() const;
   [[nodiscard]] bool has_met_no_fault() const;
+  [[nodiscard]] bool is_in_first_start() const;
   void violate(const char* rule, const std::string& predicate);
 
   const Site& site_;
@@ -74,8 +92,9 @@ class Server {
   Instant started_at_, ready_since_;
   std::optional<Instant> calm_since_;
   bool had_fair_start_ = false;  // a second without faults
-  std::uint32_t orders_to_start_ = 0, exits_ = 0, exits_in_calm_ = 0;
-  std::string first_exit_, first_crash_, limit_met_;
+  std::uint32_t orders_to_start_ = 0, exits_in_calm_ = 0;
+  ServerRecord record_;
+  std::string limit_met_;
   std::set<std::string>
       survived_;  // the crashes of its first start, and the unmodelled things so far
   std::size_t once_done_ = 0;

@@ -7,6 +7,7 @@
 #include "core/text/to_text.hpp"
 #include "sim/check/first_contents.hpp"
 #include "sim/hosted/programs/rounds.hpp"
+#include "sim/hosted/programs/server_checks.hpp"
 #include "sim/hosted/programs/start_up.hpp"
 #include "sim/hosted/supervisor/host.hpp"
 #include "sim/scenario/program_files.hpp"
@@ -19,6 +20,7 @@ namespace lockstep::sim::programs {
 namespace {
 
 constexpr Duration supervision_interval = milliseconds(50);
+constexpr RemarkKind late_clients{"late_clients"};
 
 Scenario fitted(Scenario scenario, const Settings& settings) {
   if (scenario.workload.clients > 0) fit_workload(*settings.client, scenario);
@@ -255,6 +257,9 @@ void Testbed::judge(Outcome& outcome) {
 void Testbed::amend(Outcome& outcome) const {
   // The simulator counts every rule as judged, and has an opinion of its own on recovery.
   for (const std::string& rule : client_rules()) outcome.checks.remove(rule);
+  if (settings_.client) {
+    for (const std::string& rule : own_rules(*settings_.client)) outcome.checks.remove(rule);
+  }
   for (const auto& [name, entry] : client_checks_.entries()) outcome.checks.remove(name);
   outcome.checks += client_checks_;
   if (scenario_.expect.recovers_within && !clients_)
@@ -263,25 +268,20 @@ void Testbed::amend(Outcome& outcome) const {
     outcome.checks.skipped("the clients' history", "there is no workload",
                            "add one with 'clients'");
   if (clients_ && released_at_ > Instant() + scenario_.duration / 2) {
-    outcome.reasons.push_back("warning: the clients waited " + to_text(released_at_) +
-                              " for the servers to become ready; make the duration longer");
+    outcome.remarks.add(late_clients,
+                        "the clients waited " + to_text(released_at_) +
+                            " for the servers to become ready; make the duration longer");
   }
-  if (!calm_since_ || ended_strikes_ == 0) outcome.checks.remove(restart_rule);
-  if (const std::string text = recorder_.unmodelled_text(); !text.empty())
-    outcome.checks.skipped("the effect of unmodelled behaviour", text,
+  list_server_checks(servers_, settings_, calm_since_.has_value(), outcome);
+  recorder_.add_remarks(outcome.remarks);
+  if (!recorder_.unmodelled_predicates().empty()) {
+    outcome.checks.skipped("the effect of unmodelled behaviour",
+                           "a program did something that Lockstep does not model",
                            "see the limits in docs/reference/program_model.md");
-  for (const auto& [predicate, machines] : recorder_.unmodelled_predicates())
-    outcome.protocol_warnings.push_back("a program " + predicate);
+  }
   if (!supervisor::can_fix_addresses())
     outcome.checks.skipped("repeatability", "this host enforces random memory addresses",
                            "allow the call personality()");
-  for (const Server& server : servers_) {
-    for (std::string& note : server.notes()) outcome.reasons.push_back(std::move(note));
-  }
-  for (std::string& line : recorder_.unknown_name_lines()) {
-    outcome.reasons.push_back("warning: " + line);
-    outcome.protocol_warnings.push_back(std::move(line));
-  }
   if (is_cut_short_) {
     outcome.checks.skipped("later rounds", "the final reads did not succeed within a break",
                            "make config.breaks longer");

@@ -26,8 +26,8 @@ class Extension {
  public:
   virtual ~Extension() = default;
 
-  // The numbers of the system calls that handle() wants to see. Of mmap(), it sees only shared,
-  // writable mappings of files.
+  // The numbers of the system calls that handle() wants to see. Of mmap(), it sees only shared
+  // mappings of files. It may only observe one without PROT_WRITE, and must return false for it.
   [[nodiscard]] virtual std::vector<long> calls() const = 0;
   // Returns true after it has ended the call in one of the ways that Call offers. Returns false,
   // without any attempt, to leave the call to the next in line: the network, the disk, the

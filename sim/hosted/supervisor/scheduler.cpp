@@ -1,7 +1,9 @@
 #include "sim/hosted/supervisor/jobs.hpp"
 #ifdef __x86_64__
 
+#include <sys/mman.h>
 #include <sys/ptrace.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -180,6 +182,12 @@ void Scheduler::handle_call(Thread& thread) {
   if (jobs_.descriptors.note_descriptor_change(call) && !jobs_.is_server) return;
   // A signal handler may have come between two attempts of a call.
   if (call.rip != thread.call.rip || call.rsp != thread.call.rsp) thread.retrying = false;
+  // An extension only observes this call, so the call costs no time and is never preempted.
+  if (call.call() == SYS_mmap && (call.rdx & PROT_WRITE) == 0) {
+    thread.call = call;
+    jobs_.extensions.offer_to_extensions(thread);
+    return;
+  }
   if (!thread.retrying) {
     thread.written = 0;
     thread.epoll.reset();

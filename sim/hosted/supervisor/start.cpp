@@ -165,7 +165,7 @@ void Starter::install_filter() const {
       if (number != SYS_mmap) filter.add(number, trace);
     if (!installed.calls[SYS_mmap]) continue;
     filter.add(SYS_mmap, allow, {{3, MAP_ANONYMOUS, BPF_JSET}});
-    filter.add(SYS_mmap, trace, {{2, PROT_WRITE, BPF_JSET}, {3, MAP_SHARED, BPF_JSET}});
+    filter.add(SYS_mmap, trace, {{3, MAP_SHARED, BPF_JSET}});
   }
   for (const auto& [number, handler] : Supervisor::handlers()) filter.add(number, trace);
   for (const int operation : {F_GETLK, F_SETLKW, F_OFD_SETLKW, F_SETOWN, F_GETOWN_EX})

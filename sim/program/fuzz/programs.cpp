@@ -1,7 +1,6 @@
 #include "sim/program/fuzz/programs.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>

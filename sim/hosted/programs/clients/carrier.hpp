@@ -10,6 +10,7 @@
 
 #include "sim/check/judging/send_times.hpp"
 #include "sim/hosted/programs/client.hpp"
+#include "sim/hosted/programs/clients/read_values.hpp"
 #include "sim/hosted/programs/clients/result.hpp"
 #include "sim/hosted/programs/clients/settings.hpp"
 #include "sim/hosted/programs/network/hosts.hpp"
@@ -20,6 +21,14 @@ struct ServerPort {
   NodeId node;
   std::uint16_t port = 0;
   friend auto operator<=>(const ServerPort&, const ServerPort&) = default;
+};
+
+// What the machine of a client has sent and received for one operation.
+struct OperationTraffic {
+  // Data that leaves at one instant on one connection counts as one request. Later data counts
+  // too, until the client begins its next operation.
+  std::size_t requests = 0;
+  bool is_answered = false;
 };
 
 // What the clients of one run share.
@@ -33,7 +42,9 @@ struct ClientContext {
   std::vector<Violation> violations = {};      // the first of each of the program's own rules
   std::map<std::uint64_t, NodeId> asked = {};  // by the operation's id
   std::vector<judging::SendTime> send_times = {};
-  std::set<std::size_t> final_places = {};  // in the history, of all rounds
+  std::set<std::size_t> final_places = {};                 // in the history, of all rounds
+  std::map<std::uint64_t, OperationTraffic> traffic = {};  // by the operation's id
+  RepeatedElements repeated = {};
 };
 
 class Carrier {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <map>
 #include <set>
 
 #include "core/base/random.hpp"
@@ -28,6 +29,13 @@ std::optional<std::string> found_text(const Json& value, bool is_set) {
   std::ranges::sort(elements);
   elements.erase(std::unique(elements.begin(), elements.end()), elements.end());
   return lenient_dump(elements);
+}
+
+std::map<std::string, std::size_t> repeated_elements(const Json& set) {
+  std::map<std::string, std::size_t> counts;
+  for (const Json& element : set) ++counts[bare_text(element)];
+  std::erase_if(counts, [](const auto& entry) { return entry.second == 1; });
+  return counts;
 }
 
 class SequentialClient final : public Client {
@@ -61,6 +69,7 @@ class SequentialClient final : public Client {
   }
 
   std::optional<Instant> advance(Instant now, std::vector<HistoryOperation>& ended) override {
+    just_begun_.clear();
     do {
       std::optional<ClientResult> result = carrier_->advance(now);
       if (!result && current_ && now >= deadline_) result = carrier_->abandon();
@@ -68,6 +77,17 @@ class SequentialClient final : public Client {
     } while (!current_ && now >= resumes_ && begin_next(now, ended));
     if (current_) return deadline_;
     return queue_.empty() ? std::nullopt : std::optional(resumes_);
+  }
+
+  void note_answer(bool has_data) override {
+    if (!current_) return;
+    OperationTraffic& traffic = context_.traffic[current_->id];
+    traffic.is_answered = traffic.is_answered || has_data || traffic.requests > 0;
+  }
+
+  void note_requests(std::size_t connections) override {
+    if (just_begun_.empty() && latest_) context_.traffic[*latest_ + 1].requests += connections;
+    for (const std::uint64_t id : just_begun_) context_.traffic[id].requests += connections;
   }
 
  private:
@@ -98,6 +118,7 @@ class SequentialClient final : public Client {
     context_.asked[current_->id] = context_.servers[server_].node;
     context_.send_times.push_back(
         {current_->id - 1, now, std::exchange(latest_, current_->id - 1)});
+    just_begun_.push_back(current_->id);
     carrier_->begin(*current_, context_.servers[server_]);
     return true;
   }
@@ -119,6 +140,8 @@ class SequentialClient final : public Client {
     if (result.is_ok()) {
       if (!is_standard_write(operation.verb) && operation.parts.empty())
         operation.found = found_text(result.value, reads_set);
+      if (auto repeated = repeated_elements(reads_set ? result.value : Json()); !repeated.empty())
+        context_.repeated[operation.id] = std::move(repeated);
       for (std::size_t next = 0; HistoryOperation::Part & part : operation.parts) {
         if (!part.writes) part.value = found_text(result.value.at(next++), false);
         if (part.value == "") part.value.reset();
@@ -149,7 +172,8 @@ class SequentialClient final : public Client {
   std::size_t failovers_ = 0;
   std::deque<Waiting> queue_;
   std::optional<HistoryOperation> current_;
-  std::optional<std::size_t> latest_;  // the position of the operation that was sent last
+  std::optional<std::size_t> latest_;      // the position of the operation that was sent last
+  std::vector<std::uint64_t> just_begun_;  // the operations of the latest advance()
   Instant deadline_, resumes_;
   Duration backoff_;
 };

@@ -13,6 +13,7 @@
 #include "sim/check/operations.hpp"
 #include "sim/hosted/programs/clients/judged.hpp"
 #include "sim/hosted/programs/clients/lost_writes.hpp"
+#include "sim/hosted/programs/clients/read_values.hpp"
 #include "sim/hosted/programs/clients/result.hpp"
 #include "sim/hosted/programs/clients/transactions.hpp"
 #include "sim/scenario/ignored_rules.hpp"
@@ -23,12 +24,21 @@
 namespace lockstep::sim::programs {
 namespace {
 
+constexpr RemarkKind disagreeing_nodes{"disagreeing_nodes"};
+constexpr RemarkKind excused_duplicate{"excused_duplicate"};
+constexpr RemarkKind answer_without_server{"answer_without_server"};
+constexpr RemarkKind stalled_servers{"stalled_servers"};
+
+constexpr const char* ask_the_server = "make config.client ask the server in every operation";
+
 struct SuccessCount {
   std::uint64_t all = 0, sent = 0, ok = 0;
+  std::uint64_t local = 0;  // the successes that no server had a part in
   std::map<std::string, std::uint64_t> errors;
 
-  void add(const HistoryOperation& operation) {
+  void add(const HistoryOperation& operation, bool is_local) {
     ++all;
+    if (is_local) ++local;
     if (operation.reason == "never sent") return;
     ++sent;
     if (operation.outcome == HistoryOperation::Outcome::ok)
@@ -36,6 +46,7 @@ struct SuccessCount {
     else if (!operation.reason.empty())
       ++errors[operation.reason];
   }
+  [[nodiscard]] bool are_all_local() const { return ok > 0 && local == ok; }
   [[nodiscard]] std::string usual_error() const {
     if (errors.empty()) return {};
     const auto count = [](const auto& entry) { return entry.second; };
@@ -58,12 +69,73 @@ class HistoryJudge {
       : context_(context), history_(history), violations_(violations), outcome_(outcome) {
     for (const HistoryOperation& one : std::span(operations_).first(history.first_final)) {
       if (is_first_contents(one) || context.final_places.contains(one.id - 1)) continue;
-      total_.add(one);
-      by_verb_[one.verb].add(one);
-      if (is_standard_write(one.verb) ||
-          std::ranges::any_of(one.parts, &HistoryOperation::Part::writes))
-        writes_.add(one);
+      const bool is_local = is_answered_locally(one);
+      total_.add(one, is_local);
+      by_verb_[one.verb].add(one, is_local);
+      if (!is_standard_write(one.verb) &&
+          std::ranges::none_of(one.parts, &HistoryOperation::Part::writes))
+        continue;
+      writes_.add(one, is_local);
+      if (one.outcome == HistoryOperation::Outcome::ok && (one.swapped || !one.is("cas")))
+        has_acknowledged_write_ = true;
     }
+  }
+
+  // A rule is not listed if the workload has none of the operations that exercise it.
+  void list_own_rules() {
+    const ClientSettings& client = context_.settings;
+    for (const std::string& rule : client.rules) {
+      const auto named_verbs = client.exercised_by.find(rule);
+      bool is_used = false, is_exercised = has_violated(rule.c_str());
+      for (const std::string& verb : verbs_of_workload(scenario_.workload)) {
+        if (named_verbs != client.exercised_by.end() &&
+            std::ranges::count(named_verbs->second, verb) == 0)
+          continue;
+        const auto count = by_verb_.find(verb);
+        is_used = true;
+        if (count != by_verb_.end() && count->second.ok > count->second.local) is_exercised = true;
+      }
+      if (is_exercised) {
+        outcome_.checks.judged(rule);
+      } else if (is_used) {
+        doubt({rule}, "no operation that exercises the client's rule succeeded at a server",
+              "check the client, or make the faults milder", false);
+      }
+    }
+  }
+
+  // Returns false if the history says nothing about the servers.
+  bool check_contact() {
+    if (total_.are_all_local()) {
+      doubt(rules_of_workload(), "no operation reached a server", ask_the_server, false);
+      undecided(
+          fmt::format("no operation reached a server, although the client reported {} as "
+                      "successful; {}",
+                      total_.ok, ask_the_server));
+      return false;
+    }
+    for (const auto& [verb, count] : by_verb_) {
+      // An own operation may need the server only now and then, for example to begin a watch.
+      if (is_own_operation(verb) ? !count.are_all_local() : count.local == 0) continue;
+      outcome_.remarks.add(answer_without_server,
+                           fmt::format("{} of {} successful '{}' operations did not reach a "
+                                       "server, so they tested only the client; {}",
+                                       count.local, count.ok, verb, ask_the_server),
+                           verb);
+    }
+    return true;
+  }
+
+  // Corrects the list of checks if the operations that they depend on have not reached a server.
+  void check_contact_of_checks() {
+    std::vector<std::size_t> reads = places_of_reads(final_);
+    std::erase_if(reads, [&](std::size_t one) { return !is_answered_locally(operations_[one]); });
+    if (!writes_.are_all_local() && reads.empty()) return;
+    const std::string reason = writes_.are_all_local() ? "no write reached a server"
+                                                       : "a final read did not reach a server";
+    outcome_.checks.remove(duplicate_rule);
+    doubt(rules_of_workload(), reason, ask_the_server, false);
+    undecided(reason + ", although the client reported it as successful; " + ask_the_server);
   }
 
   void check_final_reads() {
@@ -83,7 +155,7 @@ class HistoryJudge {
           if (!(*write)->is("add") && !(*write)->is("append")) break;
         }
         if (findings.unwritten && !unwritten)
-          unwritten = unwritten_violation(*findings.unwritten, read, keys[key]);
+          unwritten = unwritten_violation(read, key, *findings.unwritten);
       }
     }
     if (unwritten) violations_.push_back(*unwritten);
@@ -91,16 +163,72 @@ class HistoryJudge {
     list_final_reads();
     if (unwritten && !is_set_ && lost.empty())
       doubt({"lost write"}, "a final read returned an unwritten value", "check the client");
-    const std::vector<std::string> disputed = final_.disputed_keys(operations_);
-    if (!disputed.empty() && lost.empty()) {
-      outcome_.reasons.push_back(fmt::format(
-          "warning: the nodes still disagree on the key {} when the run ends", disputed.front()));
+  }
+
+  // Call this after the other checks, whose violations say more about the same reads.
+  void check_values_of_reads() {
+    std::vector<HistoryOperation> operations = operations_;
+    for (HistoryOperation& one : operations) {
+      if (is_transaction(context_.settings, one.verb) && one.parts.empty())
+        add_steps(scenario_, one);  // it is still under way
     }
+    const auto was_sent_once = [&](const HistoryOperation& write) {
+      return !context_.settings.program || traffic_of(write).requests == 1;
+    };
+    const ReadValueFindings found =
+        check_read_values(operations, is_set_, context_.repeated, was_sent_once);
+    if (found.unwritten && !has_violated("unwritten value")) {
+      const auto& [read, key, value] = *found.unwritten;
+      violations_.push_back(unwritten_violation(*read, key, value));
+    }
+    if (found.could_find_duplicate) outcome_.checks.judged(duplicate_rule);
+    if (found.duplicate) {
+      const HistoryOperation& read = *found.duplicate->read;
+      violations_.push_back({duplicate_rule, duplicate_text(*found.duplicate, "was sent only once"),
+                             node_of(read), read.returned});
+    } else if (found.excused_duplicate && !is_ignored(scenario_, duplicate_rule)) {
+      const bool is_ok = found.excused_duplicate->write->outcome == HistoryOperation::Outcome::ok;
+      outcome_.remarks.add(
+          excused_duplicate,
+          duplicate_text(*found.excused_duplicate, "added it only once") +
+              (is_ok ? "; the client program may have sent that write again"
+                     : "; the outcome of that write is unknown, so a retry may explain it") +
+              "; if the server may keep duplicates, add 'duplicate value' to expect.ignore");
+    }
+  }
+
+  // Call this after the checks that may find a violation in the disagreement.
+  void check_agreement() {
+    const std::vector<std::string> disputed = final_.disputed_keys(operations_);
+    if (disputed.empty() || has_violated("lost write") || has_violated(convergence_rule) ||
+        is_ignored(scenario_, convergence_rule))
+      return;
+    const auto& reads = final_.reads().at(disputed.front());
+    const HistoryOperation& first = operations_[reads.begin()->second];
+    const auto other = std::ranges::find_if(
+        reads, [&](const auto& entry) { return operations_[entry.second].found != first.found; });
+    outcome_.remarks.add(
+        disagreeing_nodes,
+        fmt::format("the nodes still disagree on the key {} when the run ends; compare {} with {}",
+                    disputed.front(), read_text(first), read_text(operations_[other->second])));
+    if (!final_.has_all_reads() || !violations_.empty() ||
+        outcome_.checks.entries().contains(convergence_rule))
+      return;
+    const bool applies =
+        std::ranges::count(applicable_models(context_.settings, scenario_.workload),
+                           convergence_rule) > 0;
+    doubt({convergence_rule}, "the scenario does not say whether the nodes must agree in the end",
+          fmt::format("add '{}' to expect.consistency, or 'convergence' to expect.ignore",
+                      applies ? convergence_rule : "linearizable"),
+          false);
   }
 
   void check_models(std::uint64_t search_steps) {
     judging::JudgedHistory judged = judged_history(context_, history_);
-    if (scenario_.expect.consistency.empty() && (is_set_ || judged.operations.empty())) {
+    if (scenario_.expect.consistency.empty() && is_set_) {
+      doubt({"linearizability"}, "sets have no consistency model by default",
+            R"(put "consistency": "linearizable" or "linearizable": false in expect)", false);
+    } else if (scenario_.expect.consistency.empty() && judged.operations.empty()) {
       doubt({"linearizability"}, "the workload has no registers",
             "use put or append, or set expect.linearizable to false", false);
     } else if (judged.operations.empty()) {
@@ -119,14 +247,17 @@ class HistoryJudge {
     if (const auto& failure = final_.failure()) return report_final_failure(*failure);
     if (!final_.has_ended()) return doubt_final_phase({"recovery"});
     const auto& bound = scenario_.expect.recovers_within;
-    if (!bound) return;
-    const auto workload = std::span(history_.as_queued).first(history_.first_final);
     // A client may still be waiting for an operation that a fault has swallowed.
     const Duration allowance = scenario_.workload.timeout + scenario_.workload.backoff.high;
-    for (const Stall& stall :
-         find_stalls(scenario_, {workload.begin(), workload.end()}, history_.healthy_since,
-                     Instant() + scenario_.duration, *bound)) {
-      if (!stall.verb.empty() && is_own_operation(stall.verb)) continue;
+    for (const Stall& stall : stalls(Instant(), scenario_.duration / 2)) {
+      if (stall.lasts || stall.from + stall.length >= Instant() + scenario_.duration)
+        warn_of(stall, "until the end of the workload; end the faults earlier, or read the logs");
+    }
+    for (const Stall& stall : stalls(history_.healthy_since, bound.value_or(allowance * 2))) {
+      if (!bound) {
+        warn_of(stall, "although no fault was in effect; set expect.recovers_within to limit that");
+        continue;
+      }
       if (!stall.is_systematic || stall.length <= *bound + allowance) {
         doubt({"recovery"}, stall.text() + ", which their timeouts may explain",
               "lower workload.timeout and workload.backoff", false);
@@ -158,6 +289,43 @@ class HistoryJudge {
   }
 
  private:
+  [[nodiscard]] OperationTraffic traffic_of(const HistoryOperation& operation) const {
+    const auto found = context_.traffic.find(operation.id);
+    return found == context_.traffic.end() ? OperationTraffic() : found->second;
+  }
+  // A client may report a write as successful without waiting for an answer.
+  [[nodiscard]] bool is_answered_locally(const HistoryOperation& operation) const {
+    const OperationTraffic traffic = traffic_of(operation);
+    return operation.outcome == HistoryOperation::Outcome::ok && !traffic.is_answered &&
+           (traffic.requests == 0 || operation.is("get"));
+  }
+  [[nodiscard]] std::vector<std::string> rules_of_workload() const {
+    std::vector<std::string> rules{"lost write", "unwritten value", "recovery"};
+    for (const std::string& model : models_of_servers(context_.settings, scenario_)) {
+      if (std::ranges::count(rules, rule_of_model(model)) == 0)
+        rules.push_back(rule_of_model(model));
+    }
+    return rules;
+  }
+  [[nodiscard]] bool has_violated(const char* rule) const {
+    return std::ranges::count(violations_, rule, &Violation::rule) > 0;
+  }
+
+  // Those of the workload, without those of a single own operation.
+  [[nodiscard]] std::vector<Stall> stalls(Instant since, Duration limit) const {
+    const auto workload = std::span(history_.as_queued).first(history_.first_final);
+    std::vector<Stall> found = find_stalls(scenario_, {workload.begin(), workload.end()}, since,
+                                           Instant() + scenario_.duration, limit);
+    std::erase_if(found, [&](const Stall& stall) {
+      return !stall.verb.empty() && is_own_operation(stall.verb);
+    });
+    return found;
+  }
+  void warn_of(const Stall& stall, const char* rest) {
+    if (stall.is_systematic && !is_ignored(scenario_, "recovery"))
+      outcome_.remarks.add(stalled_servers, stall.text() + ", " + rest);
+  }
+
   [[nodiscard]] bool is_own_operation(const std::string& verb) const {
     return !is_standard_operation(verb) && !is_transaction(context_.settings, verb);
   }
@@ -200,7 +368,12 @@ class HistoryJudge {
   }
 
   void list_final_reads() {
-    const std::vector<std::string> rules{"lost write", "unwritten value"};
+    std::vector<std::string> rules{"lost write"};
+    if (has_found_a_value()) {
+      outcome_.checks.judged("unwritten value");
+    } else {
+      rules.emplace_back("unwritten value");
+    }
     const auto is_own = [&](const auto& entry) { return is_own_operation(entry.first); };
     if (!final_.has_all_reads()) {
       doubt_final_phase(rules);
@@ -212,6 +385,8 @@ class HistoryJudge {
       doubt(rules, "the client does not read", "give it a 'get'");
     } else if (!has_found_a_value() && violations_.empty()) {
       doubt(rules, "no read returned a value", "use fewer deletes", false);
+    } else if (!has_acknowledged_write_) {
+      doubt(rules, "no 'cas' swapped", "add 'put' to workload.mix", false);
     } else {
       for (const std::string& rule : rules) outcome_.checks.judged(rule);
     }
@@ -220,25 +395,36 @@ class HistoryJudge {
   [[nodiscard]] NodeId node_of(const HistoryOperation& operation) const {
     return context_.asked.at(operation.id);
   }
-  [[nodiscard]] std::string read_text(const HistoryOperation& read) const {
-    return fmt::format("the final read #{} of {} through {}", read.id, read.key,
+  [[nodiscard]] std::string read_text(const HistoryOperation& read, const std::string& key) const {
+    const bool is_final = context_.final_places.contains(read.id - 1);
+    return fmt::format("the {}read #{} of {} through {}", is_final ? "final " : "", read.id, key,
                        display_name(node_of(read)));
   }
+  [[nodiscard]] std::string read_text(const HistoryOperation& read) const {
+    return read_text(read, read.key);
+  }
+  [[nodiscard]] std::string duplicate_text(const ReadValueFindings::Duplicate& duplicate,
+                                           const char* predicate) const {
+    return fmt::format("{} found {} {}, although {} {}", read_text(*duplicate.read),
+                       in_quotes(duplicate.write->value),
+                       duplicate.copies == 2 ? "twice" : fmt::format("{} times", duplicate.copies),
+                       named(*duplicate.write), predicate);
+  }
 
-  [[nodiscard]] Violation unwritten_violation(
-      const std::string& value, const HistoryOperation& read,
-      const std::vector<const HistoryOperation*>& of_key) const {
+  [[nodiscard]] Violation unwritten_violation(const HistoryOperation& read, const std::string& key,
+                                              const std::string& value) const {
     std::string cause = "which no client wrote";
     if (!context_.settings.reads_first_contents)
       cause += "; if the store starts with it, set config.client.first_contents to \"read\"";
-    for (const HistoryOperation* one : of_key) {
-      if (one->outcome != HistoryOperation::Outcome::failed || one->value.empty()) continue;
-      if (one->is("append") ? value.find(one->value) != std::string::npos : value == one->value)
-        cause = fmt::format("although {} was reported as failed ({})", named(*one), one->reason);
+    for (const HistoryOperation& one : with_single_writes(operations_)) {
+      if (one.key != key || one.outcome != HistoryOperation::Outcome::failed || one.value.empty())
+        continue;
+      if (one.is("append") ? value.find(one.value) != std::string::npos : value == one.value)
+        cause = fmt::format("although {} was reported as failed ({})", named(one), one.reason);
     }
     return {"unwritten value",
-            fmt::format("{} found {}, {}", read_text(read), in_quotes(value), cause), node_of(read),
-            read.returned};
+            fmt::format("{} found {}, {}", read_text(read, key), in_quotes(value), cause),
+            node_of(read), read.returned};
   }
 
   void report_loss(const std::map<std::uint64_t, const HistoryOperation*>& lost) {
@@ -300,6 +486,7 @@ class HistoryJudge {
   const bool is_set_ = context_.key_type == KeyType::set;
   SuccessCount total_, writes_;  // without the final operations
   std::map<std::string, SuccessCount> by_verb_;
+  bool has_acknowledged_write_ = false;
 };
 
 }  // namespace
@@ -309,10 +496,15 @@ void judge_client_history(const ClientContext& context, const ClientHistory& his
                           Outcome& outcome) {
   violations.insert(violations.end(), context.violations.begin(), context.violations.end());
   HistoryJudge judge(context, history, violations, outcome);
+  judge.list_own_rules();
+  if (!judge.check_contact()) return;
   judge.check_evidence();
   judge.check_final_reads();
   judge.check_models(search_steps);
   judge.check_recovery();
+  judge.check_values_of_reads();
+  judge.check_agreement();
+  judge.check_contact_of_checks();
 }
 
 }  // namespace lockstep::sim::programs

@@ -1,5 +1,5 @@
-// Judges the history of a run: lost writes, consistency, recovery, and whether enough has
-// succeeded for a pass to mean something.
+// Judges the history of a run: lost, unwritten and duplicate values, consistency, recovery, and
+// whether enough has reached the servers and succeeded for a pass to mean something.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +20,7 @@ struct ClientHistory {
   Instant healthy_since, ended;
 };
 
-// Lists each of client_rules() in `outcome.checks`, and may make the verdict undecided.
+// Lists those of client_rules() that apply in `outcome.checks`, and may make the verdict undecided.
 void judge_client_history(const ClientContext& context, const ClientHistory& history,
                           std::uint64_t search_steps, std::vector<Violation>& violations,
                           Outcome& outcome);

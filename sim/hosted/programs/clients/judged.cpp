@@ -15,14 +15,18 @@ static judging::DataType data_type_of(const Workload& workload) {
                                                : judging::DataType::registers;
 }
 
-std::vector<std::string> models_of_servers(const ClientSettings& client, const Scenario& scenario) {
+std::vector<std::string> applicable_models(const ClientSettings& client, const Workload& workload) {
   std::vector<std::string> verbs;
-  for (const std::string& verb : verbs_of_workload(scenario.workload)) {
+  for (const std::string& verb : verbs_of_workload(workload)) {
     if (is_standard_operation(verb)) verbs.push_back(verb);
     if (is_transaction(client, verb)) verbs.emplace_back("txn");
   }
+  return judging::applicable_models(data_type_of(workload), verbs);
+}
+
+std::vector<std::string> models_of_servers(const ClientSettings& client, const Scenario& scenario) {
   const judging::DataType type = data_type_of(scenario.workload);
-  const std::vector<std::string> applicable = judging::applicable_models(type, verbs);
+  const std::vector<std::string> applicable = applicable_models(client, scenario.workload);
   std::vector<std::string> models = models_in(scenario.expect.consistency);
   for (const std::string& model : models) {
     if (const std::string why = judging::why_not_applicable(model, applicable); !why.empty())

@@ -9,6 +9,10 @@
 
 namespace lockstep::sim::programs {
 
+// The models that the workload's operations can be checked for, the default first.
+[[nodiscard]] std::vector<std::string> applicable_models(const ClientSettings& client,
+                                                         const Workload& workload);
+
 // The models to check. Throws ScenarioError if one of them does not apply to the workload.
 [[nodiscard]] std::vector<std::string> models_of_servers(const ClientSettings& client,
                                                          const Scenario& scenario);

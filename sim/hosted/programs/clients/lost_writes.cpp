@@ -19,13 +19,6 @@ bool is_acknowledged_before(const HistoryOperation& first, const HistoryOperatio
 
 bool extends_value(const HistoryOperation& write) { return write.is("append") || write.is("add"); }
 
-bool may_have_written(const HistoryOperation& operation, const HistoryOperation& read) {
-  using enum HistoryOperation::Outcome;
-  return is_standard_write(operation.verb) && operation.outcome != failed &&
-         !(operation.outcome == ok && operation.is("cas") && !operation.swapped) &&
-         operation.invoked_order < read.returned_order;
-}
-
 // The ways in which the value may have come about.
 struct ValueOrigins {
   WriteList overwrites;  // that may have been the last one
@@ -87,6 +80,13 @@ ValueOrigins origins_of_string(const WriteList& writes, const ValueSet& appended
 }
 
 }  // namespace
+
+bool may_have_written(const HistoryOperation& operation, const HistoryOperation& read) {
+  using enum HistoryOperation::Outcome;
+  return is_standard_write(operation.verb) && operation.outcome != failed &&
+         !(operation.outcome == ok && operation.is("cas") && !operation.swapped) &&
+         operation.invoked_order < read.returned_order;
+}
 
 FinalReadFindings check_final_read(std::span<const HistoryOperation* const> operations,
                                    const HistoryOperation& read, bool is_set) {

@@ -11,6 +11,10 @@
 
 namespace lockstep::sim::programs {
 
+// Whether the operation is a write that can have taken effect before the read returned.
+[[nodiscard]] bool may_have_written(const HistoryOperation& operation,
+                                    const HistoryOperation& read);
+
 struct FinalReadFindings {
   std::vector<const HistoryOperation*> lost;  // acknowledged before the read began
   std::optional<std::string> unwritten;       // the value or element that no write explains

@@ -31,6 +31,22 @@ std::vector<std::string> read_own_names(Reader& client, const std::string& key,
   return names;
 }
 
+void read_exercising_operations(Reader& client, ClientSettings& settings) {
+  const auto table = client.take("exercised_by");
+  if (!table) return;
+  std::vector<std::string> verbs = client_operations();
+  verbs.insert(verbs.end(), settings.operations.begin(), settings.operations.end());
+  Reader rules = table->object();
+  for (const std::string& rule : settings.rules) {
+    const auto list = rules.take(rule);
+    if (!list) continue;
+    for (const Value& item : list->items())
+      settings.exercised_by[rule].push_back(verbs[item.choice(verbs)]);
+    if (!settings.exercised_by.contains(rule)) list->fail("the list is empty; name an operation");
+  }
+  rules.finish();
+}
+
 std::vector<NodeId> read_serving_nodes(Reader& client, std::uint32_t nodes) {
   std::set<NodeId> serving;
   if (const auto list = client.take("nodes")) {
@@ -107,8 +123,14 @@ std::vector<std::string> client_operations() {
   return {"put", "get", "cas", "delete", "append", "add", transaction_verb};
 }
 
-std::vector<std::string> client_rules() {
+std::vector<std::string> rules_of_every_workload() {
   return {"lost write", "unwritten value", "linearizability", "recovery"};
+}
+
+std::vector<std::string> client_rules() {
+  std::vector<std::string> rules = rules_of_every_workload();
+  rules.insert(rules.end(), {duplicate_rule, convergence_rule});
+  return rules;
 }
 
 std::shared_ptr<const ClientSettings> read_client_settings(Reader& client, std::uint32_t nodes) {
@@ -122,7 +144,8 @@ std::shared_ptr<const ClientSettings> read_client_settings(Reader& client, std::
   if (http && has_program) http->fail_at_key("a client has either 'http' or 'command'; remove one");
   if (has_program) {
     settings->program = read_program(client, nodes);
-    settings->rules = read_own_names(client, "rules", client_rules());
+    settings->rules = read_own_names(client, "rules", rules_of_every_workload());
+    read_exercising_operations(client, *settings);
     settings->is_careful = client.choice("restart", {"unknown", "timeout"}, 0) == 1;
   } else if (http) {
     settings->http = read_http_templates(http->object(), settings->operations);
@@ -147,6 +170,8 @@ std::shared_ptr<const ClientSettings> read_client_settings(Reader& client, std::
 }
 
 bool reads_first_contents(const ClientSettings& client) { return client.reads_first_contents; }
+
+const std::vector<std::string>& own_rules(const ClientSettings& client) { return client.rules; }
 
 const Program* program_of(const ClientSettings& client) {
   return client.program ? &*client.program : nullptr;

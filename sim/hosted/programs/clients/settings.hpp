@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -26,11 +27,17 @@ struct ClientSettings {
   Ratio min_success{5, 100};
   bool is_careful = false;                     // the program is restarted only after a timeout
   std::vector<std::string> operations, rules;  // its own
+  // The operations that can show a violation of an own rule. Without an entry, any operation can.
+  std::map<std::string, std::vector<std::string>> exercised_by;
 
   [[nodiscard]] bool offers(const std::string& verb) const {
     return program || http.contains(verb);
   }
 };
+
+// A client program may not give these names to rules of its own.
+[[nodiscard]] std::vector<std::string> rules_of_every_workload();
+inline constexpr const char *duplicate_rule = "duplicate value", *convergence_rule = "convergence";
 
 [[nodiscard]] std::set<std::string> verbs_of_workload(const Workload& workload);
 

@@ -240,11 +240,16 @@ bool FileCalls::allocate(Call& call, const Kind&) {
 }
 
 bool FileCalls::map(Call& call, const Kind&) {
-  const int flags = call.int_argument(3);
-  if ((call.argument(2) & PROT_WRITE) == 0 || (flags & MAP_SHARED) == 0 ||
-      (flags & MAP_ANONYMOUS) != 0)
-    return false;
-  if (File* const file = file_to_change(call, call.int_argument(4))) tree_.mapped(*file);
+  const int flags = call.int_argument(3), descriptor = call.int_argument(4);
+  if ((flags & MAP_SHARED) == 0 || (flags & MAP_ANONYMOUS) != 0) return false;
+  if ((call.argument(2) & PROT_WRITE) == 0) {
+    // mprotect() is not intercepted. It can make the mapping writable if the descriptor is.
+    const supervisor::OpenFile* const open = call.file(descriptor);
+    if (open == nullptr || tree_.find(open->status) == nullptr ||
+        !is_writable(flags_of(call, descriptor)))
+      return false;
+  }
+  if (File* const file = file_to_change(call, descriptor)) tree_.mapped(*file);
   return false;
 }
 

@@ -70,10 +70,6 @@ bool FileCalls::sync_mapping(Call& call, const Kind&) {
     const File* const file = tree_.find(inode);
     if (file == nullptr || file->in_memory) continue;
     if (rights[1] != 'w' && !is_of_writable_descriptor(call.thread(), line)) continue;
-    if (rights[1] == 'w' && !file->pages && file->references > 0)
-      call.report(
-          "writes to " + tree_.label_of(*file) +
-          " through a mapping that was read-only at first; power failures keep those writes");
     scope.parts.push_back({file->id, static_cast<off_t>(offset + std::max(start, from) - from),
                            static_cast<off_t>(offset + std::min(end, to) - from)});
     last = file;

@@ -56,7 +56,7 @@ class FileTree {
     off_t reserved = 0;      // a full disk lets it grow to this size
     int references = 0;      // from durable and pending names; at 0, only descriptors keep it
     std::vector<Change> changes = {};
-    // If it is mapped for writing: its pages as last seen, by offset, without those of zeros.
+    // If a mapping can change it: its pages as last seen, by offset, without those of zeros.
     std::optional<std::map<off_t, std::string>> pages = {};
     Ranges holes = {};  // whole pages
     // The latest changes that fsync() and fdatasync() must commit.
