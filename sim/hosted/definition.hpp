@@ -127,6 +127,13 @@ class Session {
 
   // The driver sets this to the time of the run before each step, for checks that are part of it.
   Instant step_time;
+
+  // The metrics that include an interval which is still open at the end of the run.
+  struct OpenMetric {
+    std::string name;
+    bool is_overdue = true;  // otherwise it is a lower bound only if the run ends in an outage
+  };
+  std::vector<OpenMetric> open_metrics;
 };
 
 // Returns the record for sim::add_protocol, which the caller may adjust, and keeps the definition.

@@ -142,6 +142,9 @@ class SessionWatch : public sim::PlainWatch {
   void complete_figures(Instant, const sim::ServiceTimeline& timeline,
                         sim::Outcome& outcome) const {
     static constexpr sim::RemarkKind recovery_in_minority{"recovery_in_minority"};
+    for (const auto& [name, is_overdue] : run_.session().open_metrics) {
+      if (is_overdue || timeline.down_since()) outcome.lower_bounds.push_back(name);
+    }
     const sim::Scenario& scenario = *run_.options.scenario;
     if (ends_with_majority_ || timeline.down_since() || !description_.fuzzing.needs_majority ||
         !scenario.expect.recovers_within || scenario.workload.clients > 0)

@@ -5,6 +5,9 @@
 
 #include "core/base/check.hpp"
 #include "sim/scenario/formats.hpp"
+#include "sim/scenario/hosted_rules.hpp"
+#include "sim/scenario/program_files.hpp"
+#include "sim/scenario/protocol_description.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -81,6 +84,19 @@ const RuleSpec* find_row(const RuleTable& table, std::string_view name) {
   return found == table.end() ? nullptr : &*found;
 }
 
+const RuleSpec* find_hosted_rule(const ProtocolFormat& format, std::string_view name) {
+  if (format.name == "maelstrom") return find_row(maelstrom_rule_table(), name);
+  if (runs_programs(format)) {
+    if (const RuleSpec* const own = find_row(server_rule_table(), name)) return own;
+  } else if (format.definition != nullptr) {
+    const hosted::Description& description = format.definition->description();
+    if (std::ranges::count(description.invariants, name) > 0 ||
+        std::ranges::count(description.liveness, name) > 0)
+      return nullptr;
+  }
+  return find_row(service_rule_table(), name);
+}
+
 }  // namespace
 
 void add_rules(ProtocolFormat& format, const RuleTable& rows) {
@@ -113,6 +129,7 @@ bool has_timing(std::string_view name, RuleTiming timing) {
 
 const RuleSpec* find_rule(const ProtocolFormat& format, std::string_view name) {
   if (const RuleSpec* const own = find_row(format.rule_table, name)) return own;
+  if (const RuleSpec* const hosted = find_hosted_rule(format, name)) return hosted;
   const RuleSpec* const rule = find_general_rule(name);
   if (rule == nullptr) return nullptr;
   // A user's invariant may have the name of a general rule that does not apply to the protocol.

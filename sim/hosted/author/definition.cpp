@@ -171,6 +171,7 @@ CheckingSession::CheckingSession(const CheckingSession& original)
       drop_conflicts_(original.drop_conflicts_) {
   checks_.metrics.clear();
   checks_.running_metrics.clear();
+  checks_.intervals.clear();
   checks_.distributions.clear();
 }
 CheckingSession::~CheckingSession() = default;
@@ -228,6 +229,7 @@ void CheckingSession::check_step(const void* cluster, Instant now, NodeId node) 
   std::erase_if(checks_.always, fails);
   std::erase_if(checks_.monitors, fails);
   for (const auto& metric : checks_.running_metrics) evaluate(*conflicts_, metric, cluster, false);
+  for (const auto& interval : checks_.intervals) evaluate(*conflicts_, interval, cluster, false);
   std::erase_if(checks_.sometimes, [&](const auto& check) {
     const bool seen = evaluate(*conflicts_, check, cluster);
     if (seen) covered.push_back(check.first);
@@ -276,6 +278,8 @@ void CheckingSession::check_end(const void* cluster, Instant now) {
     metrics.emplace_back(metric.first, evaluate(*conflicts_, metric, cluster));
   for (const auto& metric : checks_.running_metrics)
     metrics.emplace_back(metric.first, evaluate(*conflicts_, metric, cluster, true));
+  for (const auto& interval : checks_.intervals)
+    open_metrics.push_back({interval.first, evaluate(*conflicts_, interval, cluster, true)});
   for (const auto& measure : checks_.distributions) {
     std::vector<double> samples = evaluate(*conflicts_, measure, cluster);
     if (!std::ranges::all_of(samples, [](double one) { return std::isfinite(one); })) {

@@ -30,6 +30,8 @@ struct Checks {
   // No checks, but part of each step. They take pointers to the machine and to its effects.
   using Hooks = std::vector<std::function<void(void* machine, Instant now, void* effects)>>;
   std::shared_ptr<const Hooks> after_step = {};
+  // As `running_metrics`, for those that measure intervals. The value says whether one is overdue.
+  std::vector<std::pair<std::string, std::function<bool(const void*, bool ended)>>> intervals = {};
 
   [[nodiscard]] bool empty() const {
     return always.empty() && eventually.empty() && at_end.empty() && sometimes.empty() &&

@@ -130,16 +130,24 @@ class Protocol {
     declared_.checks.metrics.emplace_back(std::move(name), erase<double>(value));
   }
   // A metric that needs no history. Each run calls observe(cluster) on its own copy of `state`
-  // after every step, and value(cluster) at the end.
-  void running_metric(std::string name, std::string meaning, auto state) {
+  // after every step, and value(cluster) at the end. If the state has is_lower_bound(cluster), the
+  // value is a lower bound when that returns true, and when the run ends in an outage.
+  template <class State>
+  void running_metric(std::string name, std::string meaning, State state) {
     declared_.description.metrics.emplace_back(name, std::move(meaning));
+    const auto observing = [&state](auto result) {
+      return [state, result](const void* erased, bool ended) mutable {
+        const auto& cluster = *static_cast<const Cluster<M>*>(erased);
+        if (ended) return static_cast<double>(std::invoke(result, state, cluster));
+        state.observe(cluster);
+        return 0.0;
+      };
+    };
+    if constexpr (requires { &State::is_lower_bound; })
+      declared_.checks.intervals.emplace_back(name, observing(&State::is_lower_bound));
     declared_.checks.running_metrics.emplace_back(
-        std::move(name), [state](const void* erased, bool ended) mutable {
-          const auto& cluster = *static_cast<const Cluster<M>*>(erased);
-          if (ended) return static_cast<double>(state.value(cluster));
-          state.observe(cluster);
-          return 0.0;
-        });
+        std::move(name),
+        observing([](State& own, const Cluster<M>& cluster) { return own.value(cluster); }));
   }
   // A metric with many values: `samples(cluster)` returns a range of numbers when the run ends.
   void distribution(std::string name, std::string meaning, auto samples) {

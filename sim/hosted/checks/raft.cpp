@@ -11,27 +11,10 @@
 #include "sim/check/state_key.hpp"
 #include "sim/hosted/checks/declaration.hpp"
 #include "sim/hosted/checks/monitor.hpp"
+#include "sim/hosted/checks/ready_made_rules.hpp"
 
 namespace lockstep::hosted {
 namespace {
-
-struct RaftRule {
-  std::string_view name, premise;  // see NoticeMonitor::premise_of
-};
-constexpr RaftRule raft_rules[] = {{"election safety", "elected"},
-                                   {"single vote", "voted"},
-                                   {"log matching", "appended"},
-                                   {"leader append only", "elected"},
-                                   {"leader completeness", "committed"},
-                                   {"commit agreement", "committed"},
-                                   {"committed entry kept", "committed"},
-                                   {"commit within log", "committed"},
-                                   {"commit monotonic", "committed"},
-                                   {"commit own term", "committed"},
-                                   {"next index", "progress"},
-                                   {"match index", "progress"},
-                                   {"apply order", "applied"},
-                                   {"state machine safety", "applied"}};
 
 class RaftMonitor final : public NoticeMonitor {
   using Index = std::int64_t;
@@ -48,11 +31,13 @@ class RaftMonitor final : public NoticeMonitor {
   }
   [[nodiscard]] std::vector<std::string> rules() const override {
     std::vector<std::string> names;
-    for (const RaftRule& rule : raft_rules) names.emplace_back(rule.name);
+    for (const ReadyMadeRule& rule : ready_made_rules()) {
+      if (rule.check == "raft") names.emplace_back(rule.word);
+    }
     return names;
   }
   [[nodiscard]] std::string_view premise_of(std::string_view rule) const override {
-    return std::ranges::find(raft_rules, rule, &RaftRule::name)->premise;
+    return ready_made_rule("raft", rule).premise;
   }
 
   bool noticed(SeenNotice& notice) override {

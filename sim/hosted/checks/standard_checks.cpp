@@ -9,6 +9,7 @@
 #include "sim/check/state_key.hpp"
 #include "sim/hosted/checks/declaration.hpp"
 #include "sim/hosted/checks/monitor.hpp"
+#include "sim/hosted/checks/ready_made_rules.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/world/byzantine/payload_fields.hpp"
 #include "sim/world/evidence.hpp"
@@ -69,8 +70,15 @@ void add_standard_check(Description& description, const JsonTree& declaration,
   declared.finish();
   added.notices = added.initial->notices();
   std::erase(added.notices, "");
-  for (const std::string& rule : added.initial->rules())
+  const auto describe = [&](const std::string& word) {
+    description.sentences.emplace_back(added.name + " " + word,
+                                       ready_made_rule(declared.kind(), word).sentence);
+  };
+  for (const std::string& rule : added.initial->rules()) {
     added.safety.push_back(added.name + " " + rule);
+    describe(rule);
+  }
+  if (!added.liveness.empty()) describe("liveness");
 
   StandardChecks checks = description.checks ? *description.checks : StandardChecks();
   for (const StandardCheck& other : checks.all) {

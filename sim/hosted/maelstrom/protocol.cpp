@@ -12,6 +12,7 @@
 #include "sim/hosted/maelstrom/node.hpp"
 #include "sim/hosted/maelstrom/watched_fabric.hpp"
 #include "sim/hosted/simulation.hpp"
+#include "sim/scenario/hosted_rules.hpp"
 #include "sim/scenario/moved_files.hpp"
 #include "sim/scenario/promised_models.hpp"
 #include "sim/scenario/read_files.hpp"
@@ -31,35 +32,8 @@ constexpr RemarkKind untried_thread_orders{"untried_thread_orders", Severity::no
 
 hosted::Description maelstrom_description() {
   hosted::Description description{.name = "maelstrom"};
-  description.invariants = {"startup",
-                            "node exited",
-                            "node stuck",
-                            "malformed message",
-                            "malformed reply",
-                            "availability",
-                            "wrong echo",
-                            "duplicate id",
-                            "lost value",
-                            "unwritten value",
-                            "duplicate value",
-                            "wrong sum",
-                            "linearizability",
-                            "offset conflict",
-                            "offset order",
-                            "skipped offset",
-                            "uncommitted offset",
-                            "internal consistency",
-                            "aborted read",
-                            "intermediate read",
-                            "incompatible order",
-                            "fractured read",
-                            "lost update",
-                            "write cycle",
-                            "read cycle",
-                            "anti-dependency cycle",
-                            "session cycle",
-                            "real-time cycle",
-                            "lost commit"};
+  for (const RuleSpec& rule : maelstrom_rule_table())
+    description.invariants.emplace_back(rule.name);
   description.metrics = {
       {"server_messages", "Messages among nodes and services"},
       {"messages_per_op", "`server_messages` divided by the number of client requests"},
@@ -92,7 +66,12 @@ class TestSession final : public hosted::Session {
       metrics.emplace_back(name, std::nan(""));  // unless a later entry has a value
     metrics.insert(metrics.end(), testbed_.findings.metrics.begin(),
                    testbed_.findings.metrics.end());
-    add_client_figures(history_, testbed_.now, metrics);
+    Workload load;
+    load.attempt_timeout = testbed_.settings.timeout.value();
+    Outcome of_clients;
+    add_client_figures(load, history_, testbed_.now, std::nullopt, of_clients);
+    metrics.insert(metrics.end(), of_clients.figures.begin(), of_clients.figures.end());
+    for (std::string& name : of_clients.lower_bounds) open_metrics.push_back({std::move(name)});
   }
 
   void amend(Outcome& outcome) override {

@@ -55,7 +55,7 @@ struct RunFlags : PlacementFlags {
   unsigned jobs = 1;
   bool in_suite = false;  // this is one of several runs
   std::optional<std::uint64_t> sample_rows;
-  bool with_timeline = false;  // in the JSON summary
+  bool with_timeline = false;      // in the JSON summary
   std::vector<std::string> given;  // the names of the flags on the command line
 };
 

@@ -26,6 +26,7 @@ void write_remarks_of_table(const fs::path& table_file, const std::string& table
                             const SweepChecks& checks) {
   Json content{{"table", table_digest(table)}, {"runs", csv_lines(table).size() - 1}};
   content.update(checks.json());
+  content["check_warnings"] = checks.list.warnings();
   write_whole(remarks_file_of(table_file), json_text(content) + "\n");
 }
 

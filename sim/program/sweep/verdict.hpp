@@ -21,7 +21,7 @@ struct SweepVerdict {
   std::string reason = {};                   // if undecided
   std::optional<CheckEvidence> judged = {};  // none for a table of an older version
   int exit_code = exit_violated;
-  std::set<std::string> ignored = {};    // rules, at any point
+  std::set<std::string> ignored = {};  // rules, at any point
   std::uint64_t runs = 0;
   SweepChecks checks = {};
   RuleSources formats = {};  // of the points

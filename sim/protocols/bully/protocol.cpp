@@ -81,8 +81,9 @@ class BullyWatch {
     figures.emplace_back("elections", static_cast<double>(elections_));
     figures.emplace_back("election_messages", static_cast<double>(messages_));
     figures.emplace_back("coordinator_changes", static_cast<double>(changes_));
-    figures.emplace_back("last_coordinator_ms",
-                         last_coordinator_ == nobody ? std::nan("") : since_.since_start().milliseconds());
+    figures.emplace_back("last_coordinator_ms", last_coordinator_ == nobody
+                                                    ? std::nan("")
+                                                    : since_.since_start().milliseconds());
   }
 
   // For the exhaustive search. The rules look only at the machines, when nothing is left to do.

@@ -82,6 +82,9 @@ struct LongestGap {
   [[nodiscard]] double value(const Replicas& cluster) const {
     return std::max(longest, cluster.now - latest).milliseconds();
   }
+  [[nodiscard]] bool is_lower_bound(const Replicas& cluster) const {
+    return cluster.now - latest > longest;
+  }
 };
 
 struct MessagesPerCommit {

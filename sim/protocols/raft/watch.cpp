@@ -317,9 +317,10 @@ ServiceState RaftWatch::service(const Cluster<kv::Replica>& cluster) const {
   if (newest_leader_ == nobody) return {};
   const std::uint32_t n = newest_leader_.value() - 1;
   const kv::Replica* const leader = cluster.machines[n];
-  const bool leads = leader != nullptr && leader->raft().role() == raft::RoleName::leader &&
-                     (dynamic_quorum_ || has_raft_quorum(leader->raft().configuration(),
-                                                         reached_by(n, cluster.groups, cluster.links)));
+  const bool leads =
+      leader != nullptr && leader->raft().role() == raft::RoleName::leader &&
+      (dynamic_quorum_ || has_raft_quorum(leader->raft().configuration(),
+                                          reached_by(n, cluster.groups, cluster.links)));
   return {.has_leader = leads, .serves = leads};
 }
 

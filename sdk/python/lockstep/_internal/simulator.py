@@ -98,7 +98,7 @@ def remark_lines(summary: Mapping[str, Any]) -> list[str]:
     if not isinstance(remarks, list):  # a sweep of an earlier release
         return lines + [f"warning: {text}" for text in summary.get("warnings", [])] + list(summary.get("notes", []))
     for remark in sorted(remarks, key=lambda one: one["severity"] != "warning"):
-        share = f"in {remark['runs']} of {runs} runs, " if runs > 1 else ""
+        share = f"in {remark['runs']} of {runs} runs, " if runs > 1 and remark["runs"] else ""
         lines.append(f"{remark['severity']}: {share}{remark['text']}")
     return lines + list(summary.get("caveats", []))
 

@@ -1,6 +1,6 @@
 """The warnings and notes of stored runs and sweeps, which every figure of them repeats.
 
-They are added up and worded as in sim/world/remarks.cpp.
+They are added up as in sim/world/remarks.cpp.
 """
 
 import json
@@ -9,27 +9,30 @@ import sys
 from typing import Any, Iterable
 
 from .._internal.folders import Place, files_of, run_at
+from .._internal.simulator import remark_lines
 from ..errors import BadSpec
 
 WRITTEN = ("runs.csv", "points.csv", "claims.csv", "samples.csv", "metrics.csv", "utilisation.csv")
+RECORDS = ("summary.json", "manifest.json", "runs.remarks.json")  # of a run, a sweep and a merged sweep
 
 
 def records_of(place: Place) -> list[pathlib.Path]:
-    """The summary.json of a run, or the manifest.json of each sweep. A merged sweep has none."""
+    """The summary.json of a run, or the record of each sweep."""
     if run := run_at(place):
         return [(run / "summary.json").resolve()]
     folders = [file.resolve().parent for file in files_of(pathlib.Path(place)) if file.name in WRITTEN]
-    found = ([file for name in ("summary.json", "manifest.json") if (file := own / name).is_file()] for own in folders)
+    found = ([file for name in RECORDS if (file := own / name).is_file()] for own in folders)
     return [files[0] for files in found if files]
 
 
 def lines_of(places: Iterable[Place]) -> list[str]:
-    """Each remark once, warnings first."""
-    runs, total = 0, dict[tuple[str, str], dict[str, Any]]()
+    """The checks that were not judged, and then each remark once."""
+    runs, total, unjudged = 0, dict[tuple[str, str], dict[str, Any]](), dict[str, None]()
     for file in dict.fromkeys(file for place in places for file in records_of(place)):
         try:
             record = json.loads(file.read_bytes())
             runs += 1 if file.name == "summary.json" else record.get("runs", 0)
+            unjudged.update(dict.fromkeys(record.get("check_warnings", [])))
             # Earlier versions wrote no list, or an object with another meaning.
             for item in record["remarks"] if isinstance(record.get("remarks"), list) else ():
                 known = total.setdefault((item["kind"], item["subject"]), {**item, "runs": 0})
@@ -37,9 +40,7 @@ def lines_of(places: Iterable[Place]) -> list[str]:
                              severity=item["severity"])
         except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
             raise BadSpec(f"{file}: is incomplete ({error}); run the scenario again") from None
-    items = sorted((total[key] for key in sorted(total)), key=lambda item: bool(item["severity"] == "note"))
-    return [f"{item['severity']}: " + (f"in {item['runs']} of {runs} runs, " if runs > 1 else "") + item["text"]
-            for item in items]
+    return remark_lines({"check_warnings": unjudged, "runs": runs, "remarks": [total[key] for key in sorted(total)]})
 
 
 def repeat(places: Iterable[Place]) -> None:

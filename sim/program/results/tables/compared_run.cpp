@@ -156,6 +156,10 @@ ComparedRun load_compared_run(const fs::path& folder) {
   run.latencies = latencies_of(history);
   for (const HistoryOperation& operation : history) run.verbs.insert(operation.verb);
   run.served = served_share(history, run.ended);
+  // The run knew its timeouts, and whether it ended in an outage.
+  if (summary.contains("lower_bounds") && run.figures.value("availability", json()).is_number())
+    run.served = {run.figures.value("success_share", run.served.operations),
+                  run.figures["availability"].get<double>()};
   return run;
 }
 

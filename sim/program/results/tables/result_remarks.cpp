@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <fstream>
 #include <nlohmann/json.hpp>
 
@@ -19,17 +20,28 @@ void ResultRemarks::add(const std::filesystem::path& file) {
   const fs::path folder = fs::weakly_canonical(file).parent_path();
   if (!folders_.insert(folder).second) return;
   const bool of_run = fs::exists(folder / "summary.json");
-  const fs::path source = folder / (of_run ? "summary.json" : "manifest.json");
+  const char* const of_sweep =
+      fs::exists(folder / "manifest.json") ? "manifest.json" : "runs.remarks.json";
+  const fs::path source = folder / (of_run ? "summary.json" : of_sweep);
   const auto stored = nlohmann::ordered_json::parse(std::ifstream(source), nullptr, false);
-  if (!stored.is_object()) return;  // a merged sweep has no manifest
+  if (!stored.is_object()) return;  // an earlier version has merged this sweep
   try {
     runs_ += of_run ? 1 : stored.value("runs", std::uint64_t{0});
+    for (std::string& line : stored.value("check_warnings", std::vector<std::string>())) {
+      if (std::ranges::count(unjudged_, line) == 0) unjudged_.push_back(std::move(line));
+    }
     // Earlier versions wrote no list, or an object with another meaning.
     if (const auto list = stored.find("remarks"); list != stored.end() && list->is_array())
       sum_ += Remarks::from_json(*list);
   } catch (const nlohmann::json::exception& error) {
     throw BrokenRun(fmt::format("{}: {}; run the scenario again", source.string(), error.what()));
   }
+}
+
+std::vector<std::string> ResultRemarks::lines() const {
+  std::vector<std::string> all = unjudged_;
+  for (std::string& line : sum_.lines(runs_)) all.push_back(std::move(line));
+  return all;
 }
 
 void ResultRemarks::print() const {

@@ -17,10 +17,12 @@ class ResultRemarks {
   // neither does a result that was added before. Throws BrokenRun if its list is damaged.
   void add(const std::filesystem::path& file);
 
-  [[nodiscard]] std::vector<std::string> lines() const { return sum_.lines(runs_); }
+  // The checks that were not judged, and then each remark once.
+  [[nodiscard]] std::vector<std::string> lines() const;
   void print() const;  // to the standard error
 
  private:
+  std::vector<std::string> unjudged_;
   Remarks sum_;
   std::uint64_t runs_ = 0;
   std::set<std::filesystem::path> folders_;
