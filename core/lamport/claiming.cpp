@@ -136,13 +136,16 @@ void Lamport::adopt_orphans(Turn turn) {
 // An orphan's message gets a new stamp, unless the log has it or may have dropped it.
 void Lamport::adopt_orphan(Turn turn, const Entry& orphan) {
   if (orphan.stamp <= log_.horizon()) return;
-  std::optional<Stamp> kept = safe_stamp(orphan.origin);
+  // A new stamp may add a stream to the log, which moves the entries.
+  const Origin origin = orphan.origin;
+  const Stamp dropped = orphan.stamp;
+  std::optional<Stamp> kept = safe_stamp(origin);
   if (!kept) {
-    Pending& post = pending_for(turn.now, orphan.origin, orphan.text);
-    stamp_if_due(orphan.origin, post, turn.out);
+    Pending& post = pending_for(turn.now, origin, orphan.text);
+    stamp_if_due(origin, post, turn.out);
     kept = post.stamp;
   }
-  turn.out.emplace_back(Notify<Notice>{Merged{*kept, orphan.stamp}});
+  turn.out.emplace_back(Notify<Notice>{Merged{*kept, dropped}});
 }
 
 }  // namespace lockstep::lamport
