@@ -116,8 +116,10 @@ void ProcessWorld::look_at_states() {
 
 void ProcessWorld::follow_service() {
   sim::Channels& channels = network_.channels();
-  const bool serves = protocol_->serves(channels.links().groups_of(answering()), channels.links());
-  timeline_.note(clock_.now(), {.has_leader = serves, .serves = serves});
+  const std::vector<sim::EndpointSet> groups = channels.links().groups_of(answering());
+  const bool serves = protocol_->serves(groups, channels.links());
+  timeline_.note(clock_.now(),
+                 {.has_leader = serves, .serves = serves, .may_act = protocol_->may_act(groups)});
   recovery_.note_service(serves, clock_.now(), channels.counts.last_loss);
 }
 

@@ -8,7 +8,7 @@
 namespace lockstep::properties::testbed {
 namespace {
 
-constexpr double attempt_timeout_ms = 500;  // the default
+constexpr double attempt_timeout_ms = 500, timeout_ms = 5000;  // the defaults
 
 std::vector<Json> read_lines(const std::filesystem::path& path) {
   std::vector<Json> lines;
@@ -107,6 +107,9 @@ std::vector<Operation> read_operations(const std::filesystem::path& path) {
     } else if (!line.at("t").is_null()) {
       one.outcome = line.at("event").get<std::string>();
       one.returned = ms_of(line);
+    } else if (line.contains("reason")) {  // the client has abandoned it
+      one.outcome = "unknown";
+      one.returned = one.invoked + timeout_ms;
     }
   }
   std::vector<Operation> operations;

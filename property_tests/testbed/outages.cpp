@@ -2,6 +2,7 @@
 #include <cmath>
 #include <cstdlib>
 #include <fstream>
+#include <set>
 
 #include "property_tests/support/property.hpp"
 #include "property_tests/testbed/naive_metrics.hpp"
@@ -66,20 +67,24 @@ void demand_of_metric(bool holds, const std::string& metric, const Json& found, 
   if (!holds) throw Broken(metric + " is " + found.dump() + ", against " + other.dump());
 }
 
-// Checks a few cases of each protocol, with and without clients.
+// Checks cases of all protocols, with and without clients.
 void for_all_protocols(const std::function<Json(Choices&, const std::string&, bool)>& draw,
                        const std::function<void(const Project&, const Json&)>& property) {
-  for (const auto& protocol : outage_protocols().items()) {
-    bool has_clients = false;
-    const auto draw_one = [&](Choices& choices) {
-      Case one = Case::from({{"subject", "raft"}});
-      one.extra = draw(choices, protocol.key(), has_clients = !has_clients);
-      return one;
-    };
-    CHECK_NOTHROW(
-        for_all_cases(2, draw_one, [&](const Case& one) { property(Project(one), one.extra); }));
-    if (std::getenv("LOCKSTEP_CASE") != nullptr) return;
-  }
+  std::vector<std::string> names;
+  for (const auto& protocol : outage_protocols().items()) names.push_back(protocol.key());
+  std::set<std::string> checked;
+  const auto draw_one = [&](Choices& choices) {
+    Case one = Case::from({{"subject", "raft"}});
+    const std::string protocol = choices.pick(names);
+    one.extra = draw(choices, protocol, choices.chance(1, 2));
+    return one;
+  };
+  for_all_cases(6 * static_cast<int>(names.size()), draw_one, [&](const Case& one) {
+    property(Project(one), one.extra);
+    checked.insert(one.extra.at("protocol").get<std::string>());
+  });
+  if (std::getenv("LOCKSTEP_CASE") == nullptr && std::getenv("RC_PARAMS") == nullptr)
+    CHECK(checked.size() == names.size());
 }
 
 TEST_CASE("outages: every protocol and every metric of time is covered or left out for a reason") {
@@ -169,8 +174,10 @@ TEST_CASE("naive: availability and the durations equal a naive computation from 
       demand_of_metric(is_equal, metric, found, expected.value ? Json(*expected.value) : Json());
       DEMAND(is_lower_bound(answer, metric) == expected.is_lower_bound);
     }
-    // The trace does not show when a lease begins.
-    if (const Json& vacancy = member(figures, "longest_vacancy_ms"); !vacancy.is_null()) {
+    // The trace does not show when a lease begins, and a leader that is cut off keeps its lease.
+    const bool has_cuts = scenario.at("faults").dump().find("partition") != std::string::npos;
+    if (const Json& vacancy = member(figures, "longest_vacancy_ms");
+        !vacancy.is_null() && !has_cuts) {
       demand_of_metric(vacancy >= naive.longest_leaderless_ms - 1e-5, "longest_vacancy_ms", vacancy,
                        naive.longest_leaderless_ms);
     }

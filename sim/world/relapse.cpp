@@ -28,6 +28,15 @@ void note_final_stall(const Scenario& scenario, const std::vector<HistoryOperati
   }
 }
 
+void doubt_recovery_without_quorum(const Expect& expect, Outcome& outcome) {
+  if (!expect.recovers_within) return;
+  const char* const cause = "the run ends without a quorum";
+  const char* const remedy = "restart or reconnect enough voters before it ends";
+  outcome.checks.skipped("recovery", cause, remedy);
+  outcome.verdict = RunVerdict::undecided;
+  outcome.reasons.push_back(not_checked_text({"recovery"}, cause, remedy));
+}
+
 void judge_relapses(const Expect& expect, const Recovery& recovery, Instant ended,
                     std::vector<Violation>& violations, Outcome& outcome) {
   if (!expect.recovers_within || !recovery.recovered ||

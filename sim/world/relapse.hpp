@@ -18,4 +18,7 @@ void note_final_stall(const Scenario& scenario, const std::vector<HistoryOperati
 void judge_relapses(const Expect& expect, const Recovery& recovery, Instant ended,
                     std::vector<Violation>& violations, Outcome& outcome);
 
+// For a protocol that promises to recover only with a quorum, in a run that ends without one.
+void doubt_recovery_without_quorum(const Expect& expect, Outcome& outcome);
+
 }  // namespace lockstep::sim

@@ -63,6 +63,7 @@ void ServiceTimeline::note(Instant now, const ServiceState& state) {
     leaderless_.dismiss(now);
   leaderless_.note(now, state.has_leader, state.is_planned);
   unserved_.note(now, state.serves);
+  vacant_.note(now, state.serves || state.may_act);
 }
 
 void ServiceTimeline::add_leader_figures(Instant end, Outcome& outcome) const {
@@ -76,7 +77,8 @@ void ServiceTimeline::add_leader_figures(Instant end, Outcome& outcome) const {
 
 void ServiceTimeline::set_longest_vacancy(Instant end, Outcome& outcome) const {
   constexpr std::string_view name = "longest_vacancy_ms";
-  set_figure(name, unserved_.longest(end).value_or(Duration()).milliseconds(), outcome);
+  const double longest = vacant_.longest(end).value_or(Duration()).milliseconds();
+  set_figure(name, std::fmax(longest, outcome.find_figure(name).value_or(0)), outcome);
   if (const auto since = down_since()) count_open_interval(name, end - *since, outcome);
 }
 

@@ -20,6 +20,7 @@ struct ServiceState {
   bool serves = false;      // the cluster can do its work, for example because its leader may act
   bool is_planned = false;  // no failure is the reason that a leader is missing
   std::uint64_t elections = 0;  // those that the nodes' roles do not show
+  bool may_act = false;         // a running leader has a lease, even if it is cut off
 };
 
 // `groups` has the running nodes, by who reaches whom. Paused nodes do not run.
@@ -72,11 +73,11 @@ class ServiceTimeline {
 
   // Adds `failover_ms` and `leaderless_ms`.
   void add_leader_figures(Instant end, Outcome& outcome) const;
-  // Sets `longest_vacancy_ms`.
+  // Raises `longest_vacancy_ms` to the longest time in which no running leader could act.
   void set_longest_vacancy(Instant end, Outcome& outcome) const;
 
  private:
-  Outages leaderless_, unserved_;
+  Outages leaderless_, unserved_, vacant_;
   std::uint64_t elections_ = 0;  // when there last was a leader
 };
 

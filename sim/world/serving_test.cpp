@@ -22,34 +22,34 @@ bool violates_recovery(const Outcome& outcome) {
   return std::ranges::count(outcome.violations, "recovery", &Violation::rule) == 1;
 }
 
-Instant at_ms(std::int64_t ms) { return Instant() + milliseconds(ms); }
+Instant ms_in(std::int64_t ms) { return Instant() + milliseconds(ms); }
 
 TEST_CASE("the first outage counts only towards the total, and an open one up to the end") {
   Outages outages;
-  CHECK(outages.total(at_ms(50)) == milliseconds(50));
-  CHECK(!outages.longest(at_ms(50)));
-  outages.note(at_ms(100), true);
-  outages.note(at_ms(200), false);
-  outages.note(at_ms(210), false);
-  outages.note(at_ms(230), true);
-  CHECK(outages.longest(at_ms(300)) == milliseconds(30));
-  outages.note(at_ms(400), false);
-  CHECK(outages.longest(at_ms(410)) == milliseconds(30));
-  CHECK(outages.longest(at_ms(1000)) == milliseconds(600));
-  CHECK(outages.total(at_ms(1000)) == milliseconds(730));
+  CHECK(outages.total(ms_in(50)) == milliseconds(50));
+  CHECK(!outages.longest(ms_in(50)));
+  outages.note(ms_in(100), true);
+  outages.note(ms_in(200), false);
+  outages.note(ms_in(210), false);
+  outages.note(ms_in(230), true);
+  CHECK(outages.longest(ms_in(300)) == milliseconds(30));
+  outages.note(ms_in(400), false);
+  CHECK(outages.longest(ms_in(410)) == milliseconds(30));
+  CHECK(outages.longest(ms_in(1000)) == milliseconds(600));
+  CHECK(outages.total(ms_in(1000)) == milliseconds(730));
 }
 
 TEST_CASE("a planned outage counts as soon as a failure prolongs it") {
   Outages outages;
-  outages.note(at_ms(0), true);
-  outages.note(at_ms(100), false, true);
-  outages.note(at_ms(110), true);
-  CHECK(!outages.longest(at_ms(200)));
-  outages.note(at_ms(200), false, true);
-  outages.note(at_ms(205), false, false);
-  outages.note(at_ms(206), false, true);
-  outages.note(at_ms(500), true);
-  CHECK(outages.longest(at_ms(600)) == milliseconds(300));
+  outages.note(ms_in(0), true);
+  outages.note(ms_in(100), false, true);
+  outages.note(ms_in(110), true);
+  CHECK(!outages.longest(ms_in(200)));
+  outages.note(ms_in(200), false, true);
+  outages.note(ms_in(205), false, false);
+  outages.note(ms_in(206), false, true);
+  outages.note(ms_in(500), true);
+  CHECK(outages.longest(ms_in(600)) == milliseconds(300));
 }
 
 TEST_CASE("a cluster that loses its quorum permanently has not recovered") {
@@ -57,7 +57,8 @@ TEST_CASE("a cluster that loses its quorum permanently has not recovered") {
     CAPTURE(protocol);
     const Outcome outcome = run_with_faults(protocol, R"({"at": "4 s", "crash": ["n1", "n2"]})",
                                             {{"expect.recovers_within", "3 s"}});
-    CHECK(violates_recovery(outcome));
+    const bool needs_quorum = protocol == std::string_view("advanced_bully");
+    CHECK((needs_quorum ? outcome.verdict == RunVerdict::undecided : violates_recovery(outcome)));
     CHECK(std::isnan(outcome.figure("recovery_ms")));
     CHECK(outcome.figure("failover_ms") == 6000);
     CHECK(outcome.is_lower_bound("failover_ms"));
@@ -80,13 +81,25 @@ TEST_CASE("a cluster that serves on for a moment after the last fault has not re
 }
 
 TEST_CASE("recovery includes the failover that a fault causes later") {
-  const std::string stall = R"({"at": "4 s", "stall_disk": "leader"})";
-  const Overrides writes{{"workload", R"({"clients": 1, "script": [
-      {"at": "3999 ms", "client": "c1", "put": {"x": "a"}}]})"}};
-  const Outcome outcome = run_with_faults("raft", stall, writes);
-  REQUIRE(outcome.figure("leaders_elected") == 2);
-  CHECK(outcome.figure("recovery_ms") ==
-        doctest::Approx(outcome.figure("stable_leader_ms") - 4000));
+  const std::string silence =
+      R"({"at": "4 s", "traitor": {"who": "coordinator", "does": [{"silent": {}}]}})";
+  const Outcome outcome = run_with_faults("advanced_bully", silence, {{"nodes", "4"}});
+  REQUIRE(outcome.figure("coordinator_changes") == 1);
+  CHECK(outcome.figure("recovery_ms") >= outcome.figure("last_coordinator_ms") - 4000);
+  CHECK(outcome.figure("recovery_ms") > 1000);
+}
+
+TEST_CASE("a vacancy begins when the lease ends or the leader stops running") {
+  const auto after = [](const char* fault) {
+    return run_with_faults("advanced_bully", fault, {{"nodes", "4"}});
+  };
+  const Outcome cut = after(R"({"at": "4 s", "isolate": "coordinator"})");
+  CHECK(cut.figure("longest_vacancy_ms") < 100);
+  CHECK(cut.figure("failover_ms") > 1000);
+  CHECK(after(R"({"at": "4 s", "pause": "coordinator"})").figure("longest_vacancy_ms") > 1000);
+  const Outcome late = after(R"({"at": "9500 ms", "isolate": "coordinator"})");
+  CHECK(late.figure("longest_vacancy_ms") == 500);
+  CHECK(late.is_lower_bound("longest_vacancy_ms"));
 }
 
 TEST_CASE("a failover counts from the cut or the pause, and needs an election") {

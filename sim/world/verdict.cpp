@@ -108,7 +108,10 @@ void judge_message_account(Outcome& outcome) {
 
 double recovery_ms(const Recovery& recovery) {
   if (!recovery.recovered || recovery.outage_since) return std::nan("");
-  return (recovery.resumed.value_or(*recovery.recovered) - recovery.calm_since).milliseconds();
+  // A fault that changed nothing at first may still have caused an outage.
+  const bool was_unaffected = recovery.recovered == recovery.calm_since && recovery.resumed;
+  return (*(was_unaffected ? recovery.resumed : recovery.recovered) - recovery.calm_since)
+      .milliseconds();
 }
 
 void name_instants(const Scenario& scenario, Outcome& outcome) {

@@ -151,6 +151,10 @@ class Protocol {
                                     const sim::Links& /*links*/) const {
     return !groups.empty();
   }
+  // Whether a node of these groups has a lease, even if it is cut off.
+  [[nodiscard]] virtual bool may_act(const std::vector<sim::EndpointSet>& /*groups*/) const {
+    return false;
+  }
   virtual void complete_figures(Instant /*ended*/, const sim::ServiceTimeline&,
                                 sim::Outcome&) const {}
   // Since when the only leader leads.

@@ -66,7 +66,7 @@ class TestSession final : public hosted::Session {
       metrics.emplace_back(name, std::nan(""));  // unless a later entry has a value
     metrics.insert(metrics.end(), testbed_.findings.metrics.begin(),
                    testbed_.findings.metrics.end());
-    Workload load;
+    sim::Workload load;
     load.attempt_timeout = testbed_.settings.timeout.value();
     Outcome of_clients;
     add_client_figures(load, history_, testbed_.now, std::nullopt, of_clients);

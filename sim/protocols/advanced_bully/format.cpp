@@ -144,8 +144,8 @@ ProtocolFormat advanced_bully_format() {
                   {"failures_noted", count, "Audit trail entries that record a node as down"},
                   {"recoveries_noted", count, "Audit trail entries that record a node as back up"},
                   {"longest_vacancy_ms", duration,
-                   "Longest time without a running leader that reaches its quorum and may act, "
-                   "after the first such leader; the whole run if there was none"}}};
+                   "Longest time in which no running leader was allowed to act, after the first "
+                   "that was; includes all of an outage in which the run ends"}}};
   add_rules(all, advanced_bully_rule_table());
   return all;
 }

@@ -24,7 +24,7 @@ class LeaseWatch {
   // After any other step, and at a crash.
   void lacks(Instant now, NodeId node);
 
-  // Between two leases. The metric `longest_vacancy_ms` comes from the run's ServiceTimeline.
+  // Between two leases. The run's ServiceTimeline adds pauses, and a vacancy that never ends.
   [[nodiscard]] Duration longest_vacancy() const { return vacancy_; }
   // False if the mode, a clock fault or a lying disk allows leases to overlap.
   [[nodiscard]] bool judges() const { return judges_; }

@@ -142,16 +142,22 @@ class ElectionWatch {
       std::set<NodeId> reached;
       for (const auto other : reached_by(n, cluster.groups, cluster.links))
         reached.emplace(other + 1);
+      state.may_act = state.may_act || (seen_[n].acts && !reached.empty());
       const auto& ruling = machine->ruling();
       const advanced_bully::Proofs none;
       if (!electorate(promised_, machine->roster(), ruling ? ruling->struck : none).elects(reached))
         continue;
-      state = {.has_leader = true, .serves = state.serves || seen_[n].acts};
+      state.has_leader = true;
+      state.serves = state.serves || seen_[n].acts;
     }
     return state;
   }
   [[nodiscard]] std::uint64_t service_changes() const {
     return lease_changes_ + lists_.roster().number.value();
+  }
+  // Whether a wiped disk has cost the quorum depends on the run, so the fuzzer cannot know.
+  [[nodiscard]] bool lacks_quorum(const Cluster<AdvancedBully>& cluster) const {
+    return std::ranges::none_of(groups({}, cluster), &ElectionGroup::elects);
   }
   static void complete_figures(Instant end, const ServiceTimeline& timeline, Outcome& outcome) {
     timeline.set_longest_vacancy(end, outcome);
@@ -208,7 +214,7 @@ class ElectionWatch {
                          last_ == nobody ? std::nan("") : since_.since_start().milliseconds());
     figures.emplace_back("failures_noted", static_cast<double>(down_));
     figures.emplace_back("recoveries_noted", static_cast<double>(back_));
-    figures.emplace_back("longest_vacancy_ms", std::nan(""));  // see complete_figures()
+    figures.emplace_back("longest_vacancy_ms", leases_.longest_vacancy().milliseconds());
   }
   void list_checks(CheckList& checks) const {
     progress_.list_checks(checks);

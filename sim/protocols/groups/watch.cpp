@@ -291,7 +291,9 @@ bool Watch::settled(const Cluster<groups::Node>& cluster) const {
 
 ServiceState Watch::service(const Cluster<Member>& cluster) const {
   std::set<GroupId> unled{groups::map_group};
-  for (const auto& one : twins_.at(groups::map_group).state.map().groups) unled.insert(one.first);
+  const groups::ShardMap& map = twins_.at(groups::map_group).state.map();
+  for (const auto& [first, owner] : map.shards) unled.insert(owner.group);
+  for (const groups::PendingMove& one : map.moves) unled.insert({one.move.from, one.move.to});
   for (std::uint32_t n = 0; n < cluster.machines.size(); ++n) {
     const groups::Node* const node = cluster.machines[n];
     if (node == nullptr) continue;

@@ -39,6 +39,11 @@ class LamportRules {
   [[nodiscard]] bool are_all_voters(const std::vector<NodeId>& nodes) const;  // among these
   [[nodiscard]] bool is_majority(const std::vector<NodeId>& nodes) const;  // of the voters
   [[nodiscard]] bool has_dropped() const { return !dropped_.empty(); }
+  // Whether the post that got this stamp was acknowledged, under any of its stamps.
+  [[nodiscard]] bool is_acknowledged(lamport::Stamp stamp) const {
+    const auto found = stamps_.find(stamp);
+    return found != stamps_.end() && acknowledged_.contains(found->second.first);
+  }
   void told_durable(NodeId node, RecordSeq upto);
   void persisted(Instant now, NodeId node, const lamport::Record& record);
   // What a node says in one step, each with the time it says it at.

@@ -202,12 +202,13 @@ ServiceState LamportWatch::service(const Cluster<lamport::Lamport>& cluster) con
 }
 
 // A stamp that its node never shows may have been replaced. It still waits if the node has shown
-// nothing since.
+// nothing since. In replicated mode, a post that was acknowledged is in the log.
 void LamportWatch::complete_figures(Instant end, const ServiceTimeline& timeline,
                                     Outcome& outcome) const {
   constexpr const char* name = "longest_wait_ms";
   if (longest_log_ == 0) set_figure(name, std::nan(""), outcome);
   for (const auto& [stamp, since] : unshown_) {
+    if (rules_.mode() == lamport::Mode::replicated && rules_.is_acknowledged(stamp)) continue;
     const bool is_overdue = timeline.down_since() || end - since > longest_wait_ * 2;
     if (is_overdue && last_shown_[stamp.node.value() - 1] < since)
       count_open_interval(name, end - since, outcome);

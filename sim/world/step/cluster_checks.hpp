@@ -54,6 +54,8 @@ class ClusterChecks {
     if (!run_.options.director) {
       const auto view = step_.cluster();
       run_.nodes_missing = view.groups.size() != 1 || view.groups[0].size() < run_.scenario.nodes;
+      if constexpr (requires { step_.watch.lacks_quorum(view); })
+        run_.lacks_quorum = step_.watch.lacks_quorum(view);
       step_.watch.finished(run_.now, view);
     }
     note_liveness();

@@ -114,7 +114,10 @@ void RunState::begin_outcome(Outcome& outcome, bool checks_linearizability) {
   if (engine) engine->finish(stopped, outcome);
   recovery.finished();
   note_final_stall(scenario, load.history(), now, recovery);
-  if (!stopped && !is_ignored(scenario, "recovery")) {
+  const bool judges_recovery = !stopped && !is_ignored(scenario, "recovery");
+  if (judges_recovery && lacks_quorum && recovery.outage_since) {
+    doubt_recovery_without_quorum(scenario.expect, outcome);
+  } else if (judges_recovery) {
     judge_recovery(scenario.expect, recovery, now, violations, outcome);
     judge_stalls(scenario, load.history(),
                  {recovery.calm_since, now, channels.counts.last_loss,

@@ -115,6 +115,7 @@ struct RunState {
   std::unique_ptr<Connections> connections;  // on top of `channels`; null if the nodes use none
   ServiceTimeline timeline;
   bool service_is_outdated = true;  // by a fault, a start or a change of leader
+  bool lacks_quorum = false;        // at the end, if the protocol says so
 };
 
 // Lets a fabric drive the agenda of a run.

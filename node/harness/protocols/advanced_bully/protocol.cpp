@@ -208,6 +208,12 @@ bool AdvancedBullyProtocol::serves(const std::vector<sim::EndpointSet>& groups,
   return false;
 }
 
+bool AdvancedBullyProtocol::may_act(const std::vector<sim::EndpointSet>& groups) const {
+  return std::ranges::any_of(groups, [&](const sim::EndpointSet& group) {
+    return std::ranges::any_of(group, [&](std::uint32_t n) { return members_[n].may_act; });
+  });
+}
+
 void AdvancedBullyProtocol::complete_figures(Instant ended, const sim::ServiceTimeline& timeline,
                                              sim::Outcome& outcome) const {
   timeline.set_longest_vacancy(ended, outcome);

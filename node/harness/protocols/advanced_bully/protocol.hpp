@@ -49,6 +49,7 @@ class AdvancedBullyProtocol final : public Protocol {
   [[nodiscard]] bool agreed(const std::vector<sim::EndpointSet>& groups) const override;
   [[nodiscard]] bool serves(const std::vector<sim::EndpointSet>& groups,
                             const sim::Links& links) const override;
+  [[nodiscard]] bool may_act(const std::vector<sim::EndpointSet>& groups) const override;
   void complete_figures(Instant ended, const sim::ServiceTimeline& timeline,
                         sim::Outcome& outcome) const override;
   [[nodiscard]] std::optional<Instant> leader_since(
