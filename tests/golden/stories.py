@@ -21,7 +21,7 @@ FEWEST = {"raft": 16, "bully": 4, "lamport": 6}
 
 def runs(program):
     for story in stories():
-        yield story, ["--fabric", "loop"]
+        yield story, ["--fabric", "loop", *["--twice"] * story.startswith("scenarios/regressions/")]
         for seed in OTHER_SEEDS:
             yield story, ["--fabric", "loop", "--seed", str(seed)]
         if program.has_simgrid:
