@@ -49,6 +49,10 @@ class TracedCluster {
       return one.second.leads && is_newest && reach_of(one.first) >= needed;
     });
   }
+  [[nodiscard]] bool has_running_leader() const {
+    return std::ranges::any_of(
+        nodes_, [&](const auto& one) { return one.second.leads && reach_of(one.first) > 0; });
+  }
   [[nodiscard]] bool is_dead() const {
     return std::ranges::none_of(nodes_, [&](const auto& one) { return reach_of(one.first) > 0; });
   }
@@ -152,6 +156,12 @@ void add_client_metrics(std::vector<Operation> operations, double down_since, do
     if (one->outcome == "pending") continue;
     if (one->outcome == "overdue")
       slowest = {std::max(slowest.value.value_or(0), end_ms - one->invoked), true};
+    const bool is_served_later = std::any_of(one, operations.end(), [&](const Operation& any) {
+      return any.client == one->client && any.outcome == "ok";
+    });
+    if (const double wait = one->returned - one->invoked;
+        !is_served_later && wait >= attempt_timeout_ms - 1e-6)
+      slowest = {std::max(slowest.value.value_or(0), wait), true};
     const auto next = std::find_if(one + 1, operations.end(),
                                    [&](const Operation& any) { return any.client == one->client; });
     const double until = next == operations.end() ? end_ms : next->invoked;
@@ -171,7 +181,6 @@ void add_leader_metrics(const std::vector<Gap>& gaps, bool is_open, NaiveMetrics
     const double length = gap.to - gap.from;
     total += length;
     if (&gap == &gaps.front()) continue;
-    metrics.longest_leaderless_ms = std::max(metrics.longest_leaderless_ms, length);
     if (gap.ends_with_election || (is_open && &gap == &gaps.back()))
       failover = {std::max(failover.value.value_or(0), length), is_open};
   }
@@ -188,6 +197,8 @@ NaiveMetrics naive_metrics(const std::filesystem::path& run, const Json& protoco
   std::vector<Gap> gaps(1);
   bool is_open = true;
   int elections = 0;  // when there last was a leader
+  NaiveMetrics metrics;
+  std::optional<double> led_until;
   for (auto line = trace.begin(); line != trace.end(); ++line) {
     cluster.read(*line);
     if (line + 1 != trace.end() && (line + 1)->at("t") == line->at("t")) continue;
@@ -197,10 +208,13 @@ NaiveMetrics naive_metrics(const std::filesystem::path& run, const Json& protoco
       gaps.back() = {gaps.back().from, ms_of(*line), cluster.elections > elections};
     if (has_leader) elections = cluster.elections;
     is_open = !has_leader;
+    const double next = line + 1 == trace.end() ? end_ms : ms_of(*(line + 1));
+    if (cluster.has_running_leader()) led_until = next;
+    metrics.longest_leaderless_ms =
+        std::max(metrics.longest_leaderless_ms, next - led_until.value_or(next));
   }
   if (is_open) gaps.back().to = end_ms;
 
-  NaiveMetrics metrics;
   if (protocol.value("leaders", true)) add_leader_metrics(gaps, is_open, metrics);
   if (cluster.is_dead()) metrics.exact["recovery_ms"] = {};
   const std::vector<Operation> operations = read_operations(run / "history.ndjson");

@@ -18,7 +18,7 @@ struct NaiveMetric {
 
 struct NaiveMetrics {
   std::map<std::string, NaiveMetric> exact;
-  double longest_leaderless_ms = 0;  // after the first leader; no vacancy is shorter
+  double longest_leaderless_ms = 0;  // without any running leader; no vacancy is shorter
 };
 
 // `protocol` is an entry of outages.json. The faults must be crashes, pauses and partitions.

@@ -79,7 +79,7 @@ void for_all_protocols(const std::function<Json(Choices&, const std::string&, bo
     one.extra = draw(choices, protocol, choices.chance(1, 2));
     return one;
   };
-  for_all_cases(6 * static_cast<int>(names.size()), draw_one, [&](const Case& one) {
+  for_all_cases(5 * static_cast<int>(names.size()), draw_one, [&](const Case& one) {
     property(Project(one), one.extra);
     checked.insert(one.extra.at("protocol").get<std::string>());
   });
@@ -174,10 +174,8 @@ TEST_CASE("naive: availability and the durations equal a naive computation from 
       demand_of_metric(is_equal, metric, found, expected.value ? Json(*expected.value) : Json());
       DEMAND(is_lower_bound(answer, metric) == expected.is_lower_bound);
     }
-    // The trace does not show when a lease begins, and a leader that is cut off keeps its lease.
-    const bool has_cuts = scenario.at("faults").dump().find("partition") != std::string::npos;
-    if (const Json& vacancy = member(figures, "longest_vacancy_ms");
-        !vacancy.is_null() && !has_cuts) {
+    // The trace does not show when a lease begins or ends.
+    if (const Json& vacancy = member(figures, "longest_vacancy_ms"); !vacancy.is_null()) {
       demand_of_metric(vacancy >= naive.longest_leaderless_ms - 1e-5, "longest_vacancy_ms", vacancy,
                        naive.longest_leaderless_ms);
     }

@@ -121,6 +121,18 @@ void name_instants(const Scenario& scenario, Outcome& outcome) {
   }
 }
 
+// The waits of the operations that timed out after their client's last success.
+static void add_final_timeouts(const std::vector<HistoryOperation>& history,
+                               const Workload& workload, std::vector<std::int64_t>& waits) {
+  std::set<NodeId> served;
+  for (auto one = history.rbegin(); one != history.rend(); ++one) {
+    if (one->outcome == HistoryOperation::Outcome::ok) served.insert(one->client);
+    if (is_pending(*one) || served.contains(one->client)) continue;
+    if (const Duration wait = one->returned - one->invoked; wait >= workload.attempt_timeout)
+      waits.push_back(wait.ns());
+  }
+}
+
 void add_client_figures(const Workload& workload, const std::vector<HistoryOperation>& history,
                         Instant ended, std::optional<Instant> down_since, Outcome& outcome) {
   const auto add = [&](const char* name, double value) {
@@ -136,6 +148,7 @@ void add_client_figures(const Workload& workload, const std::vector<HistoryOpera
     if (operation.outcome == HistoryOperation::Outcome::failed) ++failed;
     if (overdue.contains(operation)) waits.push_back((ended - operation.invoked).ns());
   }
+  if (successes.size() < history.size()) add_final_timeouts(history, workload, waits);
   const auto ok = static_cast<double>(successes.size());
   add("operations_ok", ok);
   add("operations_failed", failed);
