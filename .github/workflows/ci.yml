@@ -12,7 +12,7 @@ jobs:
       options: --init --cap-add SYS_PTRACE
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0  # the release tests read earlier commits
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"

@@ -18,7 +18,7 @@ jobs:
           apt-get update
           apt-get install -y --no-install-recommends bzip2 ca-certificates git iproute2 mmdebstrap python3 \
             valgrind xz-utils
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - name: Compare the tag with the version
         if: github.ref_type == 'tag'
@@ -27,7 +27,7 @@ jobs:
             echo "::error::CMakeLists.txt has another version than the tag $GITHUB_REF_NAME."
             exit 1
           fi
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
@@ -36,7 +36,7 @@ jobs:
         run: ./lockstep --version
       - run: tests/release/check.py dist build/lockstep
       - run: cd dist && sha256sum -- * >../SHA256SUMS && mv ../SHA256SUMS .
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: dist
           path: dist
@@ -47,7 +47,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: dist
           path: dist
@@ -65,7 +65,7 @@ jobs:
     permissions:
       id-token: write  # trusted publishing needs no stored token
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: dist
           path: files

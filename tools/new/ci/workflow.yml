@@ -16,8 +16,8 @@ jobs:
     env:
       MINUTES: ${{ github.event_name == 'schedule' && 30 || 1 }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-python@v5
+      - uses: actions/checkout@v5
+      - uses: actions/setup-python@v6
         with:
           python-version: "3.12"
       - name: Install Lockstep
@@ -31,18 +31,18 @@ jobs:
             exit 1
           fi
           python -m pip install "$LOCKSTEP_PACKAGE"
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: corpus
           key: lockstep-corpus-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: lockstep-corpus-
       # STEPS OF THE LANGUAGE
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: always()
         with:
           path: corpus
           key: lockstep-corpus-${{ github.run_id }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: always()
         with:
           name: lockstep-results
