@@ -9,13 +9,13 @@ set -euo pipefail
 # shellcheck source=deploy/terraform/plan.sh
 source "$(dirname -- "$(readlink -f -- "$0")")/plan.sh"
 
-what=-var=running=false others=()
+disks='' options=()
 for word in "$@"; do
-  if [[ $word == --disks ]]; then what=-destroy; else others+=("$word"); fi
+  if [[ $word == --disks ]]; then disks=yes options+=(-destroy); else options+=("$word"); fi
 done
-plan "${others[@]}" "$what"
+plan "${options[@]}" -var=running=false
 # Where regions or name are not those of the deployment, a plan has other disks in place of these.
-if [[ $what != -destroy ]] && "$terraform" show -no-color "$work/plan" >"$work/shown" &&
+if [[ -z $disks ]] && "$terraform" show -no-color "$work/plan" >"$work/shown" &&
   grep -Eq '^ *# .*\.(google_compute_disk|aws_ebs_volume)\..*(replaced|destroyed)' "$work/shown"; then
   fail 1 'this would take disks; give the variables that deploy.sh had, or say --disks'
 fi

@@ -182,9 +182,10 @@ def apply(file):
     if not state["resources"]:
         return (STORE / "secret").unlink()
     shutil.copy(__file__, STORE)
-    shutil.copy(next(values["source"] for values in state["resources"].values() if "bucket" in values
-                     and "source" in values),
-                STORE / "package")
+    (STORE / "package").unlink(missing_ok=True)
+    for values in state["resources"].values():
+        if "bucket" in values and "source" in values:
+            shutil.copy(values["source"], STORE / "package")
     for member, address in members_with(state, KINDS).items():
         (STORE / f"firewall-{member}").write_text(rules_for(state["resources"], state["resources"][address]))
         machine = Machine(CLOUD / f"machines/m{member}")

@@ -140,6 +140,8 @@ def check_disks_and_zones(cloud):
     refusal = refusal_of('variables {\n services = ["store", "election"]\n'
                          'settings = { election = { quorum = "byzantine" } }\n}', variables)
     check("needs 4 members" in refusal, f"{cloud}: the plan refuses a Byzantine quorum of three", refusal)
+    refusal = refusal_of('variables { package = "gone.deb" }', variables)
+    check("Run ./lockstep package" in refusal, f"{cloud}: machines are refused without a package", refusal)
     if cloud == "gcp":
         refusal = refusal_of('variables { regions = ["us-central1", "us-east1", "asia-east1"] }', variables)
         check("Member 2 cannot move" in refusal, "gcp: a change of region is refused with advice", refusal)

@@ -7,22 +7,34 @@ provider "aws" {
 locals {
   regions  = { for place, region in var.regions : place + 1 => region if region != "" }
   checkout = fileexists("${path.module}/../../README.md") ? "../../../.." : "../../../../.." # the latter from node/deploy
-  built    = "${path.module}/${local.checkout}/build/packages"
-  package  = var.package != null ? var.package : "${local.built}/${coalesce(one(fileset(local.built, "lockstep-node_*_amd64.deb")), "NONE: say ./lockstep package")}"
   settings = merge(var.settings, { raft = merge({ profile = "wan" }, try(var.settings.raft, {})) })
 
   addresses = { for id, address in aws_eip.member : id => address.public_ip }
+}
+
+module "package" {
+  source = "../../modules/package"
+  file   = var.package
+  folder = "${path.module}/${local.checkout}/build/packages"
+  needed = var.running
 }
 
 resource "aws_s3_bucket" "package" {
   bucket_prefix = "${var.name}-"
 }
 
+# Only machines need the package, so destroy.sh works without the file.
 resource "aws_s3_object" "package" {
+  count       = var.running ? 1 : 0
   bucket      = aws_s3_bucket.package.id
-  key         = "lockstep-node.deb"
-  source      = local.package
-  source_hash = filesha256(local.package)
+  key         = module.package.name
+  source      = module.package.path
+  source_hash = module.package.sha256
+}
+
+moved {
+  from = aws_s3_object.package
+  to   = aws_s3_object.package[0]
 }
 
 # Empty, for all that Terraform knows: deploy.sh fills it.
@@ -43,7 +55,7 @@ resource "aws_iam_role_policy" "member" {
   policy = jsonencode({
     Version = "2012-10-17"
     Statement = [
-      { Effect = "Allow", Action = "s3:GetObject", Resource = "${aws_s3_bucket.package.arn}/${aws_s3_object.package.key}" },
+      { Effect = "Allow", Action = "s3:GetObject", Resource = "${aws_s3_bucket.package.arn}/${module.package.name}" },
       { Effect = "Allow", Action = "secretsmanager:GetSecretValue", Resource = aws_secretsmanager_secret.cluster.arn },
     ]
   })
@@ -86,6 +98,6 @@ module "member" {
   allocation       = aws_eip.member[each.key].allocation_id
   instance_profile = aws_iam_instance_profile.member.name
   home             = var.home
-  package          = "s3://${aws_s3_object.package.bucket}/${aws_s3_object.package.key}"
+  package          = join("", [for object in aws_s3_object.package : "s3://${object.bucket}/${object.key}"])
   secret           = aws_secretsmanager_secret.cluster.arn
 }

@@ -7,8 +7,6 @@ provider "google" {
 locals {
   regions  = { for place, region in var.regions : place + 1 => region if region != "" }
   checkout = fileexists("${path.module}/../../README.md") ? "../../../.." : "../../../../.." # the latter from node/deploy
-  built    = "${path.module}/${local.checkout}/build/packages"
-  package  = var.package != null ? var.package : "${local.built}/${coalesce(one(fileset(local.built, "lockstep-node_*_amd64.deb")), "NONE: say ./lockstep package")}"
 
   # The balancer cannot tell clients by their network, so there is none where only some are let in.
   is_balanced = contains(var.clients, "0.0.0.0/0")
@@ -26,6 +24,13 @@ resource "google_service_account" "member" {
   account_id = var.name
 }
 
+module "package" {
+  source = "../../modules/package"
+  file   = var.package
+  folder = "${path.module}/${local.checkout}/build/packages"
+  needed = var.running
+}
+
 resource "google_storage_bucket" "package" {
   name                        = "${var.project}-${var.name}"
   location                    = "US"
@@ -33,10 +38,17 @@ resource "google_storage_bucket" "package" {
   public_access_prevention    = "enforced"
 }
 
+# Only machines need the package, so destroy.sh works without the file.
 resource "google_storage_bucket_object" "package" {
+  count  = var.running ? 1 : 0
   bucket = google_storage_bucket.package.name
-  name   = "lockstep-node.deb"
-  source = local.package
+  name   = module.package.name
+  source = module.package.path
+}
+
+moved {
+  from = google_storage_bucket_object.package
+  to   = google_storage_bucket_object.package[0]
 }
 
 resource "google_storage_bucket_iam_member" "package" {
@@ -83,6 +95,6 @@ module "member" {
   services        = module.services.names
   network         = google_compute_network.cluster.id
   service_account = google_service_account.member.email
-  package         = "gs://${google_storage_bucket_object.package.bucket}/${google_storage_bucket_object.package.name}"
+  package         = join("", [for object in google_storage_bucket_object.package : "gs://${object.bucket}/${object.name}"])
   secret          = google_secret_manager_secret.cluster.secret_id
 }

@@ -46,3 +46,14 @@ run "a_token_in_the_settings_is_refused" {
   }
   expect_failures = [var.member]
 }
+
+run "destroying_needs_no_package" {
+  variables {
+    running = false
+    package = "gone.deb"
+  }
+  assert {
+    condition     = length(aws_s3_object.package) == 0
+    error_message = "The plan of destroy.sh uploads nothing."
+  }
+}

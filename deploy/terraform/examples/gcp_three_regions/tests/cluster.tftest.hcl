@@ -68,3 +68,14 @@ run "the_balancer_serves_the_calendar" {
     error_message = "No answer may send a client to an internal address."
   }
 }
+
+run "destroying_needs_no_package" {
+  variables {
+    running = false
+    package = "gone.deb"
+  }
+  assert {
+    condition     = length(google_storage_bucket_object.package) == 0
+    error_message = "The plan of destroy.sh uploads nothing."
+  }
+}
