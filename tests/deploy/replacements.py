@@ -108,7 +108,7 @@ def check_released_state(cloud):
     changed = {(address.split(".")[-2], *change["actions"], key) for address, change in changes.items()
                for key, value in (change["after"] or change["before"]).items()
                if change["actions"] != ["update"] or value != change["before"][key]}
-    # On Google Cloud the start-up script gains the setting advertise, which replaces nothing.
+    # On Google Cloud the start-up script gains the settings advertise and keep_awake, which replaces nothing.
     check(len(plan["resource_changes"]) > 20
           and changed == ({("google_compute_instance", "update", "metadata")} if cloud == "gcp" else set()),
           f"{cloud}: an existing deployment stays as it is", changed)

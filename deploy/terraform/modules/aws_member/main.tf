@@ -36,6 +36,9 @@ locals {
 
   sources = { clients = var.clients, members = [for address in var.members : "${address}/32"] }
   ssh     = { for name in ["ssh"] : name => { protocol = "tcp", port = 22, from = ["clients"] } if var.ssh_key != null }
+
+  # The idle guard spins. Above a baseline, the T types bill for processor time, and the flex types ration it.
+  idle_guard = { for key in ["keep_awake"] : key => 0 if can(regex("^t[0-9]|-flex\\.", var.machine_type)) }
 }
 
 resource "aws_vpc" "member" {
@@ -119,7 +122,7 @@ module "start_up" {
     disk    = "/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_${replace(aws_ebs_volume.data.id, "-", "")}"
     fetch_secret = ["aws", "secretsmanager", "get-secret-value", "--region", var.home, "--secret-id", var.secret,
     "--query", "SecretString", "--output", "text"]
-    settings = var.settings
+    settings = merge(local.idle_guard, var.settings)
   }
 }
 

@@ -21,6 +21,8 @@ locals {
   ports = { for source in ["members", "clients"] : source => {
     for port in module.services.ports : port.protocol => tostring(port.port)... if contains(port.from, source)
   } }
+  # The idle guard spins, and the shared-core types ration processor time.
+  idle_guard = { for key in ["keep_awake"] : key => 0 if can(regex("-(micro|small|medium)(-|$)", var.machine_type)) }
 }
 
 # Where the member was first created. A zone that the region gains moves nothing.
@@ -110,7 +112,7 @@ module "start_up" {
     hosts        = concat([google_compute_address.outside.address], var.hosts)
     disk         = "/dev/disk/by-id/google-lockstep"
     fetch_secret = ["gcloud", "secrets", "versions", "access", "latest", "--secret", var.secret]
-    settings     = var.settings
+    settings     = merge(local.idle_guard, var.settings)
   }
 }
 

@@ -25,6 +25,43 @@ run "three_members" {
   }
 }
 
+run "a_shared_processor_does_not_spin" {
+  assert {
+    condition     = strcontains(yamldecode(module.member[1].start_up).bootcmd[0][4], "\"keep_awake\":0")
+    error_message = "The default type shares its processor."
+  }
+}
+
+run "a_dedicated_processor_keeps_the_idle_guard" {
+  variables {
+    machine_type = "m6i.large"
+  }
+  assert {
+    condition     = !strcontains(yamldecode(module.member[1].start_up).bootcmd[0][4], "keep_awake")
+    error_message = "The node's default applies."
+  }
+}
+
+run "the_settings_can_turn_the_idle_guard_on" {
+  variables {
+    settings = { keep_awake = "1 ms" }
+  }
+  assert {
+    condition     = strcontains(yamldecode(module.member[1].start_up).bootcmd[0][4], "\"keep_awake\":\"1 ms\"")
+    error_message = "The user's settings take precedence."
+  }
+}
+
+run "a_flex_type_does_not_spin" {
+  variables {
+    machine_type = "c7i-flex.large"
+  }
+  assert {
+    condition     = strcontains(yamldecode(module.member[1].start_up).bootcmd[0][4], "\"keep_awake\":0")
+    error_message = "The type for the free plan rations its processor."
+  }
+}
+
 run "without_machines_the_addresses_stay" {
   variables {
     running = false

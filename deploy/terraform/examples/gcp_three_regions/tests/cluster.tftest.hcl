@@ -26,6 +26,33 @@ run "three_members" {
   }
 }
 
+run "a_shared_processor_does_not_spin" {
+  assert {
+    condition     = strcontains(module.member[1].start_up, "\"keep_awake\":0")
+    error_message = "The default type shares its processor."
+  }
+}
+
+run "a_dedicated_processor_keeps_the_idle_guard" {
+  variables {
+    machine_type = "e2-standard-2"
+  }
+  assert {
+    condition     = !strcontains(module.member[1].start_up, "keep_awake")
+    error_message = "The node's default applies."
+  }
+}
+
+run "the_settings_can_turn_the_idle_guard_on" {
+  variables {
+    settings = { keep_awake = "1 ms" }
+  }
+  assert {
+    condition     = strcontains(module.member[1].start_up, "\"keep_awake\":\"1 ms\"")
+    error_message = "The user's settings take precedence."
+  }
+}
+
 run "a_place_that_is_left_empty_keeps_the_other_ids" {
   variables {
     regions  = ["us-central1", "", "asia-east1", "us-east1"]
