@@ -6,7 +6,7 @@
 # Shows Terraform's plan and asks, unless --yes. Fills the cloud's secret where it is empty, and founds the cluster where
 # no member knows one. Replaces the machines that lack a listed service, one at a time.
 # It can be said again at any point. TERRAFORM names another program, such as tofu.
-# Exit codes: 0, 1 refused or declined, 64 usage, 75 the members are not there in time, otherwise Terraform's.
+# Exit codes: 0, 1 refused or declined, 64 usage, 75 the secret or the members are not there in time, otherwise Terraform's.
 set -euo pipefail
 here=$(dirname -- "$(readlink -f -- "$0")")
 # shellcheck source=deploy/terraform/plan.sh
@@ -24,15 +24,27 @@ refuse_several() {
   [[ $going != *' '* ]] || fail 1 "this would take machines or disks of members $going at once; change one member at a time"
 }
 
-has_secret() {
+is_secret_listed() {
   local versions
   versions=$(eval "$(output list_secret)") || exit
   [[ -n $versions && $versions != None ]]
 }
 
+# Fills $work/secret by the command in the output $1. Returns 1 if the store lacks that version, and exits on other errors.
+read_version() {
+  local command
+  command=$(output "$1") || exit
+  if eval "$command" >"$work/version" 2>"$work/error"; then
+    mv "$work/version" "$work/secret" || exit
+  else
+    grep -Eq 'NOT_FOUND|ResourceNotFoundException' "$work/error" || fail 1 "cannot read the secret: $(<"$work/error")"
+    return 1
+  fi
+}
+
 fill_secret() {
-  # Only a store that says it has none gets one: another authority would part the members.
-  ! has_secret || return 0
+  # A second authority would split the members. The listing may lag behind a write, so the first version is read too.
+  if is_secret_listed || read_version read_first_secret; then return; fi
   "$here/../make-certificates.sh" "$work/tls" 1 >/dev/null
   {
     cat "$work/tls/authority.key" "$work/tls/authority.pem"
@@ -72,7 +84,9 @@ is_whole() {
 }
 
 trust_members() {
-  eval "$(output read_secret)" >"$work/secret"
+  # The latest version may lag behind a write too.
+  [[ -e $work/secret ]] || read_version read_secret || read_version read_first_secret ||
+    fail 75 'the secret has no readable version yet; run this script again in a minute'
   # Clients may be reading it.
   openssl x509 -in "$work/secret" -out authority.pem.new
   mv authority.pem.new authority.pem
@@ -96,7 +110,7 @@ refuse_unsharded() {
 # The plan adds the output calendar, and an earlier run has created the cluster.
 adds_calendar_to_cluster() {
   "$terraform" show -no-color "$work/plan" >"$work/shown"
-  grep -Eq '^  \+ calendar +=' "$work/shown" && [[ $(output servers 2>/dev/null) == https://* ]] && has_secret
+  grep -Eq '^  \+ calendar +=' "$work/shown" && [[ $(output servers 2>/dev/null) == https://* ]] && is_secret_listed
 }
 
 # Whether every member runs every service. Sets outdated to the first member whose machine predates a service.

@@ -22,19 +22,25 @@ TERRAFORM = {"CHECKPOINT_DISABLE": "1", "TF_CLI_CONFIG_FILE": os.devnull}
 
 
 def store(words):
-    """What both clouds' clients are asked. A secret without a version cannot be read."""
+    """What both clouds' clients are asked. A secret without a version cannot be read.
+
+    While the file `lagging` exists, the listing and the latest version do not show the secret yet."""
     said, secret = " ".join(words), STORE / "secret"
+    is_visible = secret.exists() and not (STORE / "lagging").exists()
+    missing = "NOT_FOUND" if words[0] == "secrets" else "ResourceNotFoundException"
     with open(STORE / "asked", "a") as asked:
         print(said, file=asked)
     if re.fullmatch(r"(storage cp gs|s3 cp --region \S+ s3)://\S+/lockstep-node.deb \S+", said):
         shutil.copy(STORE / "package", words[-1])
     elif re.match("secrets versions list |secretsmanager list-secret-version-ids ", said):
-        print("1" * secret.exists(), end="")
+        print("1" * is_visible, end="")
     elif re.match("secrets versions add |secretsmanager put-secret-value ", said):
         (STORE / "coming").write_text(sys.stdin.read())
         (STORE / "coming").rename(secret)
+    elif re.match("secrets versions access 1 |secretsmanager get-secret-value .* --version-id ", said):
+        print(secret.read_text()) if secret.exists() else sys.exit(f"{missing}: the secret has no such version")
     elif re.match("secrets versions access latest |secretsmanager get-secret-value ", said):
-        print(secret.read_text()) if secret.exists() else sys.exit("the secret has no version")
+        print(secret.read_text()) if is_visible else sys.exit(f"{missing}: the secret has no version")
     else:
         sys.exit(f"no such command: {said}")
 
@@ -61,14 +67,19 @@ def real_terraform(*words):
     return must("terraform", words[0], "-no-color", *words[1:], *plugins, env=TERRAFORM)
 
 
+def mocked_state(variables):
+    """In the folder of an example: the state that these variables lead to."""
+    pathlib.Path("tests/state.tftest.hcl").write_text(mocked_test())
+    said = real_terraform("test", "-json", "-verbose", "-filter=tests/state.tftest.hcl", *variables)
+    return next(line for line in map(json.loads, said.splitlines()) if line["type"] == "test_state")["test_state"]
+
+
 def rendered(variables):
     """Outputs and resources of the state that these variables lead to."""
     given = [*variables, *(file.read_text() for file in sorted(pathlib.Path().glob("*.tfvars")))]
     kept = CLOUD / f"state-{hashlib.sha256(repr(given).encode()).hexdigest()}.json"
     if not kept.exists():
-        pathlib.Path("tests/state.tftest.hcl").write_text(mocked_test())
-        said = real_terraform("test", "-json", "-verbose", "-filter=tests/state.tftest.hcl", *variables)
-        state = next(line for line in map(json.loads, said.splitlines()) if line["type"] == "test_state")["test_state"]
+        state = mocked_state(variables)
         kept.write_text(json.dumps({"outputs": state["outputs"], "resources": {
             one["address"]: one["values"] for one in resources_in(state["root_module"])}}))
     return json.loads(kept.read_text())

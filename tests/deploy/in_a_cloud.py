@@ -11,6 +11,7 @@ import time
 from balancer import Balancer
 from cloud import real_terraform
 from experiments import SETTINGS, compare_with_simulator, delay_links
+from lagging_secret import check_lagging_secret
 from machines import Disk, machines_in
 from replacements import check_disks_and_zones, check_released_state, check_script_replaces_nothing
 from support import ROOT, Reader, blocks, check, must, need, script, wait_for
@@ -31,6 +32,7 @@ def check_modules(folder):
             check(re.search(r"Success! [1-9]", real_terraform("test")), f"{cloud}: its tests pass")
             check_disks_and_zones(cloud)
             check_released_state(cloud)
+            check_lagging_secret(cloud, folder / f"lagging-{cloud}")
         check_script_replaces_nothing(cloud, reader.checkout / PAGES)
 
 

@@ -2,6 +2,8 @@ locals {
   servers     = join(",", [for address in local.addresses : "https://${address}:7000"])
   secret      = "--region ${var.home} --secret-id ${aws_secretsmanager_secret.cluster.arn}"
   read_secret = "aws secretsmanager get-secret-value ${local.secret} --query SecretString --output text"
+  # Secrets Manager refuses to write other contents under the same version ID, even if its reads still lag.
+  first_version = "lockstep-first-version-of-the-secret"
 }
 
 output "addresses" {
@@ -44,6 +46,11 @@ output "read_secret" {
   value       = local.read_secret
 }
 
+output "read_first_secret" {
+  description = "A command that prints the version of the secret that deploy.sh wrote."
+  value       = "${local.read_secret} --version-id ${local.first_version}"
+}
+
 output "list_secret" {
   description = "A command that prints the versions of the secret, for deploy.sh."
   value       = "aws secretsmanager list-secret-version-ids ${local.secret} --query 'Versions[].VersionId' --output text"
@@ -51,5 +58,5 @@ output "list_secret" {
 
 output "write_secret" {
   description = "A command that fills the secret from stdin, for deploy.sh."
-  value       = "aws secretsmanager put-secret-value ${local.secret} --secret-string file:///dev/stdin"
+  value       = "aws secretsmanager put-secret-value ${local.secret} --client-request-token ${local.first_version} --secret-string file:///dev/stdin"
 }

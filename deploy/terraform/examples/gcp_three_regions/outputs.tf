@@ -49,6 +49,11 @@ output "read_secret" {
   value       = local.read_secret
 }
 
+output "read_first_secret" {
+  description = "A command that prints the version of the secret that deploy.sh wrote."
+  value       = "gcloud secrets versions access 1 --secret ${local.secret} --project ${var.project}"
+}
+
 output "list_secret" {
   description = "A command that prints the versions of the secret, for deploy.sh."
   value       = "gcloud secrets versions list ${local.secret} --format 'value(name)' --project ${var.project}"
