@@ -61,6 +61,8 @@ def check_packages(folder):
         unit.read_text() for unit in root.glob("lib/systemd/system/*")), re.M)
     check(len(started) == 3 and all((root / path[1:]).is_file() for path in started), "the units start what is there",
           started)
+    rules = [root / "usr/share/lockstep" / name for name in ("services.json", "member/services.py")]
+    check(all(file.is_file() and not file.is_symlink() for file in rules), "the services' rules are files, not links")
 
 
 def check_fetch_content(folder):

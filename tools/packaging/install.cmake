@@ -44,10 +44,14 @@ if(LOCKSTEP_NODE)
   install_link(lib/lockstep/lockstepd ../../bin/lockstepd lockstep-node)
   install(FILES clients/python/lockstep_client.py DESTINATION share/lockstep/python COMPONENT lockstep-node)
   install(PROGRAMS deploy/make-certificates.sh DESTINATION share/lockstep COMPONENT lockstep-node)
-  install(FILES deploy/lockstepd.example.json deploy/services.json DESTINATION share/lockstep COMPONENT lockstep-node)
+  install(FILES deploy/lockstepd.example.json DESTINATION share/lockstep COMPONENT lockstep-node)
+  # deploy/services.json and deploy/member/services.py are links to these files, and CMake would install the links.
+  set(role_files deploy/ansible/roles/lockstep/files)
+  install(FILES ${role_files}/services.json DESTINATION share/lockstep COMPONENT lockstep-node)
+  install(FILES ${role_files}/member/services.py DESTINATION share/lockstep/member COMPONENT lockstep-node)
   install(DIRECTORY deploy/monitoring DESTINATION share/lockstep COMPONENT lockstep-node)
   install(DIRECTORY deploy/member DESTINATION share/lockstep COMPONENT lockstep-node USE_SOURCE_PERMISSIONS
-          FILES_MATCHING PATTERN "*.py" PATTERN __pycache__ EXCLUDE)
+          FILES_MATCHING PATTERN "*.py" PATTERN services.py EXCLUDE PATTERN __pycache__ EXCLUDE)
 endif()
 
 # For programs with protocols of their own in them (docs/tutorials/add_a_protocol.md): find_package(Lockstep).

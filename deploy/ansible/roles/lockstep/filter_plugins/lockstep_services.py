@@ -1,11 +1,11 @@
-"""Filters that give the role the rules of deploy/member/services.py."""
+"""Filters that give the role the rules of its files/member/services.py."""
 
 import pathlib
 import runpy
 import typing
 
 Json = dict[str, typing.Any]
-RULES = runpy.run_path(str(pathlib.Path(__file__).resolve().parents[4] / "member/services.py"))
+RULES = runpy.run_path(str(pathlib.Path(__file__).resolve().parents[1] / "files/member/services.py"))
 
 
 def refusals(services: list[str], config: Json, members: int) -> typing.Any:

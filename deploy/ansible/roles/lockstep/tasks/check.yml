@@ -16,6 +16,12 @@
     # hostvars has the inventory's variables, but neither the play's nor the role's defaults.
     lockstep_unlisted: "{{ ['store'] if 'lockstep_services' in hostvars[inventory_hostname] else lockstep_services }}"
 
+- name: Refuse to start without a package
+  ansible.builtin.assert:
+    that: lockstep_package | length > 0
+    fail_msg: No package was found; run ./lockstep package in the checkout, or set lockstep_package to the file.
+    quiet: true
+
 - name: See whether the member serves
   ansible.builtin.uri: { url: "http://127.0.0.1:7200/readyz?verbose", use_proxy: false, status_code: [200, 503, -1], return_content: true }
   register: lockstep_before
