@@ -436,6 +436,8 @@ lockstep_test(laptop.cluster default WAITS BUILDS programs RUN laptop/laptop_tes
 real_cluster_test(node.limits default node/limits_test.py)
 real_cluster_test(node.monitoring default node/monitoring_test.py)
 lockstep_test(node.enrolment default PACKAGES disks RUN deploy/enrolment_test.py)
+lockstep_test(node.playbook.installed default PACKAGES ansible RUN deploy/playbook_test.py installed)
+lockstep_test(node.playbook.newest full RUN deploy/playbook_test.py newest)
 store_test(clients.python default clients/python_test.py)
 foreach(script api imports occurrences upkeep)
   cluster_test(agenda.${script} default agenda/${script}_test.py PACKAGES agenda TIMEOUT 600)

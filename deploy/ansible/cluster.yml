@@ -15,7 +15,9 @@
   tasks:
     - name: Run the role again
       ansible.builtin.include_role: { name: lockstep }
-      when: groups.lockstep | map('extract', hostvars) | map(attribute='lockstep_own_key', default={}) | select('changed') | list
+      when: >-
+        groups.lockstep | map('extract', hostvars) | map(attribute='lockstep_own_key', default={})
+        | select('changed') | list | length > 0
     - name: Refuse to end without all keys
       ansible.builtin.assert:
         that: not lockstep_missing_keys | default([])
