@@ -13,7 +13,8 @@ from cloud import real_terraform
 from experiments import SETTINGS, compare_with_simulator, delay_links
 from lagging_secret import check_lagging_secret
 from machines import Disk, machines_in
-from replacements import check_disks_and_zones, check_released_state, check_script_replaces_nothing
+from replacements import (check_disks_and_zones, check_released_hosts, check_released_state,
+                          check_script_replaces_nothing)
 from support import ROOT, Reader, blocks, check, must, need, script, wait_for
 
 PAGES = "deploy/terraform"
@@ -25,6 +26,10 @@ def check_modules(folder):
     need("terraform")
     reader = Reader(folder)
     check(not real_terraform("fmt", "-check", "-recursive", ROOT / PAGES), "the layout is Terraform's")
+    with contextlib.chdir(reader.checkout / PAGES / "examples/aws_hosts"):
+        real_terraform("init")
+        check(re.search(r"Success! [1-9]", real_terraform("test")), "aws_hosts: its tests pass")
+        check_released_hosts()
     for cloud in REGIONS:
         with contextlib.chdir(reader.checkout / PAGES / f"examples/{cloud}_three_regions"):
             real_terraform("init")

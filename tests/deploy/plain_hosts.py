@@ -24,7 +24,8 @@ def rendered_state(cloud):
         print('run "state" {}', file=test)
     real_terraform("init")
     check("Warning" not in real_terraform("validate"), f"{cloud}: nothing is deprecated")
-    said = real_terraform("test", "-json", "-verbose", f"-var=ssh_key={KEY}", *["-var=project=p"] * (cloud == "gcp"))
+    said = real_terraform("test", "-json", "-verbose", "-filter=state.tftest.hcl", f"-var=ssh_key={KEY}",
+                          *["-var=project=p"] * (cloud == "gcp"))
     return next(line for line in map(json.loads, said.splitlines()) if line["type"] == "test_state")["test_state"]
 
 

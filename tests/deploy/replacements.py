@@ -29,6 +29,7 @@ MISTAKES = {"gcp": (r"metadata = \{ startup-script = (\S+) \}", r"metadata_start
             "aws": (r"(  lifecycle \{\n    ignore_changes += \[ami, instance_type,) user_data,",
                     r"  user_data_replace_on_change = true\n\1")}
 BEFORE_SERVICES = "44b99f1"  # the last release without a list of services
+BEFORE_SHARED_NETWORKS = "111e662"  # the last release in which aws_hosts gave each machine a network
 TEST = """
 mock_provider "{name}" {{
   alias = "mocked"
@@ -87,6 +88,24 @@ def check_script_replaces_nothing(cloud, modules):
         replaced = replaced_by_the_change()
         check(sum("_instance." in address for address in replaced) == 3,
               f"{cloud}: with the usual mistake it replaces three machines", replaced)
+
+
+def check_released_hosts():
+    """In the folder of aws_hosts: what today's files plan for machines that the released files have created."""
+    pathlib.Path("released").mkdir()
+    must("sh", "-ec", f'git -C "$0" archive {BEFORE_SHARED_NETWORKS}:deploy/terraform | tar -x -C released', ROOT)
+    test = pathlib.Path("tests/released.tftest.hcl")
+    test.write_text('mock_provider "aws" { source = "../aws_three_regions/tests/mocks" }\n'
+                    'run "released" {\n state_key = "hosts"\n module { source = "./released/examples/aws_hosts" }\n}\n'
+                    'run "today" {\n state_key = "hosts"\n command = plan\n}\n')
+    real_terraform("init")
+    for regions, expected in ((["a", "b", "c"], set()), (["a", "b", "a"], {"3"})):
+        said = real_terraform("test", "-json", "-verbose", f"-filter={test}", "-var=ssh_key=ssh-ed25519 AAAA",
+                              f"-var=regions={json.dumps(regions)}")
+        plan, = (line["test_plan"] for line in map(json.loads, said.splitlines()) if line["type"] == "test_plan")
+        changed = {one["index"] for one in plan["resource_changes"] if one["change"]["actions"] != ["no-op"]}
+        check(len(plan["resource_changes"]) > 20 and changed == expected,
+              f"aws_hosts in {regions}: only a further machine of a region changes", changed)
 
 
 def check_released_state(cloud):

@@ -32,7 +32,7 @@ variable "name" {
 }
 
 variable "machine_type" {
-  description = "An amd64 type. The default has no shared processor, which would disturb measurements."
+  description = "An amd64 type. The default has no shared processor, which would disturb measurements. ../../README.md names a type for the free plan."
   type        = string
   default     = "m6i.large"
 }

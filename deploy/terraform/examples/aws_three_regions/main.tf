@@ -12,6 +12,13 @@ locals {
   addresses = { for id, address in aws_eip.member : id => address.public_ip }
 }
 
+check "quota" {
+  assert {
+    condition     = alltrue([for region in local.regions : length([for other in local.regions : other if other == region]) < 5])
+    error_message = "Each member needs a VPC, and AWS allows five in a region by default, including the default VPC. Raise that quota first."
+  }
+}
+
 module "package" {
   source = "../../modules/package"
   file   = var.package

@@ -51,7 +51,7 @@ variable "ssh_key" {
 }
 
 variable "machine_type" {
-  description = "Of amd64. Up to a fifth of its memory is what the store can hold."
+  description = "An amd64 type. The store can hold up to a fifth of its memory. README.md names a type for the free plan."
   type        = string
   default     = "t3.medium"
 }

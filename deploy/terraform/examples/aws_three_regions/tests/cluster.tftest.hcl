@@ -62,6 +62,14 @@ run "a_flex_type_does_not_spin" {
   }
 }
 
+run "five_members_in_a_region_get_a_warning" {
+  command = plan
+  variables {
+    regions = ["us-east-2", "us-east-2", "us-east-2", "us-east-2", "us-east-2"]
+  }
+  expect_failures = [check.quota]
+}
+
 run "without_machines_the_addresses_stay" {
   variables {
     running = false
