@@ -45,12 +45,14 @@ def files_with_rules(protocol: str) -> list[pathlib.Path]:
     """The sources that name a protocol's invariants: its own first, then those that it inherits."""
     files = [file for name in ("format.cpp", "protocol.cpp") if (file := FORMATS / protocol / name).exists()]
     own = [file.read_text(encoding="utf-8") for file in files]
-    files += [file for file in FORMATS.glob("*/format.cpp") if f"/{file.parent.name}/format.hpp" in own[0]]
+    files[:0] = FORMATS.glob(f"{protocol}/rule_table.cpp")
+    files += [file for name in ("format.cpp", "rule_table.cpp") for file in FORMATS.glob(f"*/{name}")
+              if f"/{file.parent.name}/format.hpp" in own[0]]
     if any("byzantine::" in text for text in own):
         files += (ROOT / "sim/world/byzantine").glob("*.?pp")
     if any("sim/hosted/author/" in text or "author::" in text for text in own):
         files += (ROOT / "sim/hosted").glob("*.?pp")
-    return [*files, ROOT / "sim/check/state_check.cpp"]
+    return [*files, ROOT / "sim/scenario/rule_table.cpp", ROOT / "sim/check/state_check.cpp"]
 
 
 class Patch:

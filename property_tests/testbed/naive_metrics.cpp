@@ -124,8 +124,11 @@ std::vector<Operation> read_operations(const std::filesystem::path& path) {
 // As docs/reference/metrics.md defines them. REQUIRES: `latencies` is sorted and not empty.
 void mark_overdue(std::vector<Operation>& operations, const std::vector<double>& latencies,
                   double end_ms) {
-  const double usual = std::max(attempt_timeout_ms, 2 * latencies[latencies.size() / 2]);
-  const double patience = 2 * latencies.back() <= attempt_timeout_ms ? 2 * latencies.back() : usual;
+  const double usual = std::max(attempt_timeout_ms, 2 * latencies[(latencies.size() - 1) * 9 / 10]);
+  const bool is_stalled = std::ranges::none_of(operations, [&](const Operation& one) {
+    return one.outcome == "ok" && end_ms - one.returned <= usual;
+  });
+  const double patience = is_stalled ? std::min(usual, 2 * latencies.back()) : 2 * latencies.back();
   for (Operation& one : operations) {
     if (one.outcome != "pending") continue;
     double succeeded = -1, timed_out = -1;

@@ -27,6 +27,8 @@ inline constexpr RemarkKind unreached_rounds{"unreached_rounds"};
 inline constexpr RemarkKind unused_key{"unused_key"};
 // The subject is the flag.
 inline constexpr RemarkKind unused_flag{"unused_flag", Severity::note};
+// This is only a note, because a correct check may forbid the notice.
+inline constexpr RemarkKind notice_never_emitted{"notice_never_emitted", Severity::note};
 inline constexpr RemarkKind incomplete_window{"incomplete_window"};
 
 }  // namespace lockstep::sim

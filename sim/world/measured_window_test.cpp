@@ -41,7 +41,7 @@ TEST_CASE("the window counts the operations that finish in it") {
                                               operation_between(2000, 2300),
                                               operation_between(2100, 2200, failed, "refused"),
                                               operation_between(2200, 3200, unknown, "timeout"),
-                                              operation_between(2300, 2400, unknown),
+                                              operation_between(3990, 3995, unknown),
                                               operation_between(3999, 4000),
                                               operation_between(4000, 4001)};
   const Outcome whole = window_of_history(history, seconds(5));
@@ -52,6 +52,8 @@ TEST_CASE("the window counts the operations that finish in it") {
   CHECK(whole.figure("window_latency_mean_ms") == 200);
   CHECK(whole.figure("window_latency_p99_ms") == doctest::Approx(298));
 
+  // By then, the pending operation is overdue, but it was not at the end of the window.
+  CHECK(window_of_history(history, seconds(9)).figure("window_operations_not_ok") == 2);
   CHECK(window_of_history(history, seconds(3)).figure("window_throughput_per_s") == 2);
   const Outcome never_reached = window_of_history(history, seconds(2));
   CHECK(std::isnan(never_reached.figure("window_throughput_per_s")));

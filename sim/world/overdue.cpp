@@ -19,15 +19,15 @@ Duration latency_of(const HistoryOperation& operation) {
   return operation.returned - operation.invoked;
 }
 
-// REQUIRES: an operation has succeeded.
-Duration median_latency(const std::vector<HistoryOperation>& history) {
+// The 90th percentile. REQUIRES: an operation has succeeded.
+Duration slow_latency(const std::vector<HistoryOperation>& history) {
   std::vector<Duration> latencies;
   for (const HistoryOperation& operation : history) {
     if (is_success(operation)) latencies.push_back(latency_of(operation));
   }
-  const auto median = latencies.begin() + std::ssize(latencies) / 2;
-  std::nth_element(latencies.begin(), median, latencies.end());
-  return *median;
+  const auto slow = latencies.begin() + (std::ssize(latencies) - 1) * 9 / 10;
+  std::nth_element(latencies.begin(), slow, latencies.end());
+  return *slow;
 }
 
 }  // namespace
@@ -36,10 +36,12 @@ OverdueOperations::OverdueOperations(const std::vector<HistoryOperation>& histor
                                      Duration attempt_timeout)
     : ended_(ended), patience_(attempt_timeout) {
   std::optional<Duration> slowest;
+  Instant last_success;
   std::map<NodeId, Instant> timed_out;  // the latest time, by client
   for (const HistoryOperation& operation : history) {
     if (is_success(operation)) {
       slowest = std::max(slowest.value_or(Duration()), latency_of(operation));
+      last_success = std::max(last_success, operation.returned);
     } else if (!is_pending(operation) && latency_of(operation) >= attempt_timeout) {
       Instant& latest = timed_out[operation.client];
       latest = std::max(latest, operation.returned);
@@ -47,8 +49,11 @@ OverdueOperations::OverdueOperations(const std::vector<HistoryOperation>& histor
   }
   if (slowest) {
     patience_ = *slowest * 2;
-    if (patience_ > attempt_timeout)
-      patience_ = std::max(attempt_timeout, median_latency(history) * 2);
+    // The slow successes of an earlier outage must not hide that all clients wait at the end.
+    if (patience_ > attempt_timeout && ended - last_success > attempt_timeout) {
+      const Duration usual = std::max(attempt_timeout, slow_latency(history) * 2);
+      if (ended - last_success > usual) patience_ = usual;
+    }
   }
   for (auto one = history.rbegin(); one != history.rend() && !timed_out.empty(); ++one) {
     const auto latest = is_success(*one) ? timed_out.find(one->client) : timed_out.end();

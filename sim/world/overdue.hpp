@@ -29,8 +29,7 @@ class OverdueOperations {
     return is_pending(operation) && operation.invoked <= ended_ &&
            (ended_ - operation.invoked > patience_ || unserved_.contains(operation.client));
   }
-  // A longer wait is unusual: twice the slowest success, or else the longer of one attempt and
-  // twice the median.
+  // A longer wait is unusual: twice the slowest success, or less if all clients wait in vain.
   [[nodiscard]] Duration patience() const { return patience_; }
 
  private:

@@ -155,7 +155,7 @@ TEST_CASE("waits that are open at the end count") {
   CHECK(log.figure("longest_wait_ms") > 4000);
   CHECK(log.is_lower_bound("longest_wait_ms"));
 
-  const Overrides disks{{"workload.clients", "2"}, {"disk.bandwidth", "100 MB/s"}};
+  const Overrides disks{{"workload.clients", "2"}, {"disk.bandwidth", "800 Mbps"}};
   const Outcome stalled = run_with_faults("raft", R"({"at": "2 s", "stall_disk": "n3"})", disks);
   CHECK(stalled.figure("disk_wait_ms") > 100);
   CHECK(stalled.is_lower_bound("disk_wait_ms"));

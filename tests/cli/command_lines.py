@@ -20,11 +20,11 @@ LOCKSTEP = [
     ("run", "STORY", {
         **SCENARIO, **PLACEMENT, "--out": One("x"), "--trace": SWITCH,
         "--trace-steps": One("10", "-1", "x"), "--shiviz-events": One("10", "-1"), "--json": SWITCH,
-        "--quiet": SWITCH, "--twice": SWITCH, "--no-write": SWITCH,
+        "--quiet": SWITCH, "--verbose": SWITCH, "--twice": SWITCH, "--no-write": SWITCH,
         "--break-at": One("5", "x"), "--strict": SWITCH,
         "--junit": One("x"), "--jobs": JOBS}),
     ("validate", "STORY STORY", {}),
-    ("list", "scenarios", {}),
+    ("list", "scenarios", {"--rules": SWITCH, "--protocol": One("raft"), "--json": SWITCH}),
     ("show", "STORY", {**SCENARIO, "--regions": SWITCH}),
     ("sweep", "STORY", {
         **SCENARIO, "--jobs": JOBS, "--shard": One("1/3", "4/3", "0/3", "half", ""),
@@ -98,7 +98,7 @@ LOCKSTEP = [
 PROCESSES = [
     ("run", "x", {"--seed": One("5", "x"), "--set": Many("nodes=3"), "--out": One("x"),
                "--lockstepd": One("x"), "--shiviz-events": One("5", "x"), "--json": SWITCH,
-               "--quiet": SWITCH, "--strict": SWITCH, "--trace-steps": One("10", "x")}),
+               "--quiet": SWITCH, "--verbose": SWITCH, "--strict": SWITCH, "--trace-steps": One("10", "x")}),
 ]
 BENCH_NODE = [
     ("", "", {"--json": SWITCH, "--runs": One("5", "0", "100"), "--seconds": One("5", "0", "601"),

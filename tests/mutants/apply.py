@@ -34,7 +34,7 @@ BAD = {
     "an unknown rule": (ONE.replace("log matching", "log munching") + DIFF, "log munching"),
     "an unknown protocol": (ONE.replace("Rule", "Protocol: paxos\nRule") + DIFF, "Protocol"),
     "a rule of another protocol": (ONE.replace("Rule", "Protocol: advanced_bully\nRule") + DIFF,
-                                   "advanced_bully/format.cpp"),
+                                   "advanced_bully/rule_table.cpp"),
     "nothing said": (ONE.replace("what is wrong,\nin two lines.\n", "") + DIFF, "two lines"),
     "another text": (ONE + DIFF.replace("-one", "-eins"), "does not apply"),
     "a file that is not there": (ONE + DIFF.replace("a.txt", "b.txt"), "does not apply"),

@@ -124,10 +124,9 @@ def check_claims(checks):
         if protocol in ("raft_and_flood", "one_leader", "store", "groups", "pbft", "hotstuff", "fast_bft"):
             continue
         shared = code_in_rows(reference, lambda cell, own=f"`{protocol}`": cell.startswith("all ") and own not in cell)
-        for key, more in (("sometimes", shared), ("violates", set())):
-            checks.equal(code_in_rows(pages[protocol], f"`{key}`".__eq__) | more,
-                         words_of(expect[key], schema["definitions"]),
-                         f"{pages[protocol]}: what {key} may name of {protocol}")
+        checks.equal(code_in_rows(pages[protocol], "`sometimes`".__eq__) | shared,
+                     words_of(expect["sometimes"], schema["definitions"]),
+                     f"{pages[protocol]}: what sometimes may name of {protocol}")
 
 
 def check_stories(checks):

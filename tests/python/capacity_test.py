@@ -340,7 +340,7 @@ class Capacity(Project):
             return self.lockstep("sweep", *words, "--out", f"out{len(rates)}")
 
         self.assert_warns_only_of_missing_reads(output("10 /s"))
-        self.assertIn("warning: in 1 of the runs", output("10 /s", "1000 /s"))
+        self.assertIn("warning: in 1 of 2 runs, ", output("10 /s", "1000 /s"))
 
     def test_other_bottlenecks(self) -> None:
         def bottleneck(*settings: str) -> dict[str, Any]:

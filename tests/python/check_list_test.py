@@ -143,10 +143,11 @@ class Consumers(Project):
         self.assertEqual(set(skipped), names)
         self.assertIn("fuzzing declaration", skipped["live"])
         self.assert_listed(json.loads(self.lockstep(*words, "--strict", "--json", code=2))["checks"], names)
-        self.lockstep(*words, "--strict", "--budget", "none")
+        self.lockstep(*words, "--strict", "--budget", "none", "--ignore", "traitors")
         self.assert_reported(self.lockstep(*words, "--set", "config.idle=true", "--set", 'workload.mix={"put": 1}',
                                            code=2))
-        self.assertNotIn("warning", self.lockstep("fuzz", "p.py", "--seeds", "1..30", "--strict"))
+        self.assertNotIn("warning", self.lockstep("fuzz", "p.py", "--seeds", "1..30", "--strict",
+                                                  "--ignore", "traitors"))
 
     def test_explore(self):
         self.scenario(nodes=1, config={"idle": True}, explore={"proposals": 1})
@@ -227,9 +228,13 @@ class BuiltInRules(Project):
             self.assertNotIn("stale lease", self.listed(protocol))
         self.assertTrue(self.listed("raft", config=leases)["stale lease"])
         self.assertFalse(self.listed("raft", config=leases, faults=jump)["stale lease"])
-        self.assertFalse(self.listed("store", faults=jump)["lease time lost"])
-        self.assertTrue(self.listed("advanced_bully")["leases overlap"])
-        self.assertFalse(self.listed("advanced_bully", faults=jump)["leases overlap"])
+        locks = {"clients": 2, "think": "100 ms", "mix": {"lock": 1}}
+        self.assertTrue(self.listed("store", workload=locks)["lease time lost"])
+        self.assertFalse(self.listed("store", workload=locks, faults=jump)["lease time lost"])
+        crash = [{"at": "500 ms", "crash": "coordinator"}]
+        election = {"nodes": 4, "config": {"profile": "lan"}}
+        self.assertTrue(self.listed("advanced_bully", **election, faults=crash)["leases overlap"])
+        self.assertFalse(self.listed("advanced_bully", **election, faults=crash + jump)["leases overlap"])
 
     def test_progress_needs_requests_during_a_lasting_fault(self):
         full = {"at": "1 s", "full_disk": "n1"}

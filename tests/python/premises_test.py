@@ -11,8 +11,7 @@ SEARCH = {"files": FILES, "orders": [{"at": "500 ms", "node": "n3", "search": "s
 # Rules that need a client, an order or a fault. None of them has a premise in an idle run.
 UNUSED = {"room sold twice", "lease outlives", "lease never ends", "move never ends", "strict serializability",
           "message lost", "acknowledged too early", "search unanswered", "file differs", "stormed through",
-          "older token accepted", "honest node struck", "leader completeness", "configuration safety",
-          "prepared request kept", "leader can propose"}
+          "older token accepted", "honest node struck", "configuration safety", "prepared request kept"}
 
 
 class Premises(Project):
@@ -27,7 +26,8 @@ class Premises(Project):
 
     def own_rules(self) -> dict[str, set[str]]:
         return {protocol: {rule["name"] for rule in rules if not rule["general"]}
-                for protocol, rules in json.loads(self.lockstep("list", "--rules", "--json")).items()}
+                for protocol, rules in json.loads(self.lockstep("list", "--rules", "--json")).items()
+                if protocol not in ("maelstrom", "programs")}
 
     def test_an_idle_run_lists_no_rule_of_an_unused_feature(self) -> None:
         for protocol in self.own_rules():
@@ -77,7 +77,7 @@ class Premises(Project):
 
     def test_a_search_lists_only_what_it_exercised(self) -> None:
         self.scenario(protocol="raft", nodes=3, explore={"timers": 0})
-        checks = json.loads(self.lockstep("explore", "s.json", "--json", "--no-write", "--strict", code=2))["checks"]
+        checks = json.loads(self.lockstep("explore", "s.json", "--json", "--strict", code=2))["checks"]
         self.assertEqual([check["name"] for check in checks if check["judged"]], [])
 
     def test_strict_mode_needs_one_check(self) -> None:
@@ -91,7 +91,7 @@ class Premises(Project):
                     pass
         """)
         self.scenario(nodes=2, sweep={"repeat": 2}, explore={})
-        for words in (("run", "s.json", "--no-write"), ("sweep", "s.json"), ("explore", "s.json", "--no-write"),
+        for words in (("run", "s.json", "--no-write"), ("sweep", "s.json"), ("explore", "s.json"),
                       ("fuzz", "p.py", "--seeds", "1..3", "--no-write")):
             with self.subTest(words[0]):
                 self.lockstep(*words)

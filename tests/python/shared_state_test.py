@@ -97,7 +97,7 @@ class SharedState(Project):
 
     def passes_the_test(self, **keys):
         summary = json.loads(self.simulate("--json", **keys))
-        self.assertIn({"name": "shared state", "judged": True}, summary["checks"])
+        self.assertIn(("shared state", True), [(check["name"], check["judged"]) for check in summary["checks"]])
         self.assertEqual(summary["reasons"], [])
         return summary
 

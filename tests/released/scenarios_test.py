@@ -61,7 +61,8 @@ def check_release(checks, program, folder, covered):
     others = [*folder.glob("scenarios/studies/*/scenario.json"), *folder.glob("tests/scenarios/good/*.json")]
     answer = program.run("validate", *scenarios, *others)
     checks.that(answer.code == 0, f"{folder.name}: all files are valid", answer)
-    changed = [path for path in scenarios if meaning(path) not in covered]
+    # The scenarios of servers run only after a download.
+    changed = [path for path in scenarios if meaning(path) not in covered and path.parent.name != "programs"]
     covered.update(map(meaning, changed))
     fabrics = ["loop", "simgrid"] if program.has_simgrid else ["loop"]
     runs = [(path, "--fabric", fabric, *(("--set", "expect={}") if path.name in FIXED else ()))
@@ -89,7 +90,7 @@ def main():
         if not all(unpack(folder.name, folder) for folder in folders):
             print(f"skipped: the git history does not have all of {', '.join(RELEASES)}")
             return 77
-        covered = {meaning(ROOT / story) for story in stories(with_programs=True)}
+        covered = {meaning(ROOT / story) for story in stories()}
         for folder in folders:
             check_release(checks, program, folder, covered)
     check_causality_violation(checks, program)

@@ -8,6 +8,7 @@ import re
 import sys
 import unittest
 from collections.abc import Iterator
+from typing import Any
 
 import page
 from table import Rule, owners, read_table
@@ -17,6 +18,11 @@ TABLE = read_table(os.path.abspath(sys.argv.pop(1)))
 OWNERS = owners(TABLE)
 # What a campaign records besides rules: a failed assertion of the scenario, and a crash.
 NOT_A_RULE = re.compile(r"expected .*|error")
+STRING_OR_COMMENT = re.compile(r'("(?:\\.|[^"\\])*")|//[^\n]*|/\*.*?\*/', re.S)
+# The tests of these subjects list wrong histories and programs in tables, beside the rules that they must violate.
+TABLES_OF_CASES = {"maelstrom": ("tests/maelstrom/*_test.py", "sim/check/**/*_test.cpp",
+                                 "sim/hosted/maelstrom/**/*_test.cpp"),
+                   "programs": ("tests/programs/*_test.py",)}
 
 
 def planted_bugs() -> Iterator[tuple[str, str]]:
@@ -30,7 +36,7 @@ def planted_bugs() -> Iterator[tuple[str, str]]:
 def expected_violations() -> Iterator[tuple[str, str]]:
     """The test scenarios.all fails if one of these scenarios does not violate its rule."""
     for path in ROOT.glob("scenarios/*/*.json"):
-        scenario = json.loads(path.read_text())
+        scenario = json.loads(STRING_OR_COMMENT.sub(lambda match: match[1] or "", path.read_text()))
         if isinstance(scenario, dict) and scenario.get("protocol") in TABLE and "violates" in scenario.get("expect", {}):
             yield scenario["protocol"], scenario["expect"]["violates"]
 
@@ -52,7 +58,7 @@ def names_in_tests(*patterns: str) -> set[str]:
 def reported_names(source: str) -> set[str]:
     """Returns the names that a checker passes to one of the functions that record a violation."""
     call = r"\b(?:broke|report|require|always|monitor|for_honest|(?:found|violations_?(?:\(\))?|breaches_)\.push_back)"
-    names = set(re.findall(call + r'\(\s*\{?(?:[\w.]+,\s*)*"([a-z][a-z -]*[a-z])",', source))
+    names = set(re.findall(call + r'\(\s*\{?(?:[\w.>() +-]+,\s*)*"([a-z][a-z -]*[a-z])",', source))
     for choice in re.findall(r'(?:rule =|broke\() ?\w+ \? ("[^"]*" : "[^"]*")|names\[\] = \{(.*?)\}', source, re.S):
         names.update(re.findall(r'"([^"]*)"', "".join(choice)))
     return names
@@ -82,6 +88,8 @@ class Table(unittest.TestCase):
         violated = {*planted_bugs(), *expected_violations()}
         violated |= {(protocol, name) for protocol in TABLE
                      for name in names_in_tests(f"sim/protocols/{protocol}/**/*_test.cpp")}
+        violated |= {(protocol, name) for protocol, patterns in TABLES_OF_CASES.items() for pattern in patterns
+                     for path in ROOT.glob(pattern) for name in re.findall(r'"([a-z][a-z -]*)[":]', path.read_text())}
         elsewhere = names_in_tests("sim/search/**/*_test.cpp", "tests/author/*_test.py", "tests/python/*_test.py")
 
         def has_evidence(rule: Rule) -> bool:
@@ -100,6 +108,21 @@ class Table(unittest.TestCase):
                     CHECK(broken() ==
                           "f, g"); }"""
         self.assertEqual(asserted_names(source), {"f", "g"})
+
+    def test_the_schema_accepts_exactly_the_rules_of_the_table(self) -> None:
+        schema = json.loads((ROOT / "scenarios/scenario.schema.json").read_text())
+
+        def names_in(part: dict[str, Any]) -> set[str]:
+            if "$ref" in part:
+                return names_in(schema["definitions"][part["$ref"].rpartition("/")[2]])
+            return set(part.get("enum", [])).union(*map(names_in, part.get("anyOf", [])))
+
+        accepted = {branch["if"]["properties"]["protocol"].get("const"): names_in(expect["properties"]["violates"])
+                    for branch in schema["allOf"]
+                    if "violates" in (expect := branch["then"]["properties"].get("expect", {})).get("properties", {})}
+        self.assertLessEqual({"raft", "bully", "advanced_bully", "flood", "lamport", "bracha"}, set(accepted))
+        for protocol, names in accepted.items():
+            self.assertEqual(names, {rule.name for rule in TABLE[protocol]}, protocol)
 
     def test_the_manual_has_the_table(self) -> None:
         self.assertEqual(page.PAGE.read_text(encoding="utf-8"), page.written(TABLE),

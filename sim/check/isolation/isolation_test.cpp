@@ -70,7 +70,8 @@ TEST_CASE("maelstrom: a stale read of a register violates only the models that i
         committed_txn(Body::parse(R"([["w",0,2]])"), 0, Instant(2), Instant(3)),
         committed_txn(Body::parse(R"([["r",0,1]])"), reader, Instant(4), Instant(5))};
     CHECK(violated_rule(history, false, "serializable").empty());
-    CHECK(violated_rule(history, false, "strong-session-serializable").empty() == (reader == 1));
+    CHECK(violated_rule(history, false, "strong-session-serializable") ==
+          (reader == 1 ? "" : "session cycle"));
     CHECK(!violated_rule(history, false, "strict-serializable").empty());
   }
 }

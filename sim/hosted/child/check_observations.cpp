@@ -6,11 +6,9 @@
 #include "sim/hosted/changing_checks.hpp"
 #include "sim/hosted/child/answer.hpp"
 #include "sim/scenario/document.hpp"
+#include "sim/world/idle_remarks.hpp"
 
 namespace lockstep::child {
-
-// This is only a note, because a correct check may forbid the notice.
-constexpr sim::RemarkKind notice_never_emitted{"notice_never_emitted", sim::Severity::note};
 
 std::string guard_member(const hosted::SessionOptions& options) {
   using Mode = hosted::CheckGuard::Mode;
@@ -41,7 +39,7 @@ void CheckObservations::read(const JsonTree& answer) {
 void CheckObservations::add_remarks(sim::Remarks& remarks) const {
   hosted::add_change_remarks(changes_, remarks);
   for (const auto& [type, check] : missing_notices_) {
-    remarks.add(notice_never_emitted,
+    remarks.add(sim::notice_never_emitted,
                 fmt::format("no node emitted the notice '{}', which the check '{}' reads; if it is "
                             "expected, look for a missing notify()",
                             type, check),

@@ -41,7 +41,8 @@ TEST_CASE("a failover lasts from the crash of the leader, whatever a protocol ca
   CHECK(bully.figure("failover_ms") == bully.figure("last_coordinator_at_ms") - 1000);
   CHECK(outcome_of_story(crash, {{"protocol", "lamport"}}).figure("failover_ms") > 500);
   const Outcome two = outcome_of_story(crash, {{"nodes", "2"}});
-  CHECK(std::isnan(two.figure("failover_ms")));
+  CHECK(two.figure("failover_ms") == 2000);
+  CHECK(two.is_lower_bound("failover_ms"));
   CHECK(two.figure("leaderless_ms") == doctest::Approx(two.figure("first_leader_at_ms") + 2000));
 }
 

@@ -63,7 +63,7 @@ Json rule_json(const ProtocolFormat& format, const std::string& name) {
   describe_rule(name, {&format}, item);
   if (const RuleSpec* const rule = find_rule(format, name)) {
     item["premise"] = std::string(rule->premise.text);
-    item["general"] = !rule->needs_signs();
+    item["general"] = !rule->needs_signs() || rule->premise.signs.empty();
   }
   return item;
 }

@@ -4,7 +4,7 @@
 
 namespace lockstep::sim {
 
-RuleTable advanced_bully_rule_table() {
+static RuleTable rules_of_leadership() {
   using enum RuleKind;
   const RulePremise leader{
       "elected leader",
@@ -13,7 +13,6 @@ RuleTable advanced_bully_rule_table() {
       "check the election's timeouts, and keep a quorum of nodes running and connected for longer"};
   const RulePremise action{"write to the guarded resource",
                            {"actions_taken", "tokens_refused", "actions_answered"}};
-  const RulePremise ban{"ban of a node", {"offender_struck"}};
   return {
       {"one leader an epoch", safety, "At most one node wins each epoch.", leader},
       {"vote changed",
@@ -63,7 +62,13 @@ RuleTable advanced_bully_rule_table() {
       {"token without office", safety,
        "Only the leader of an epoch issues fencing tokens of that epoch.", action},
       {"token issued again", safety,
-       "The numbers of the fencing tokens of an epoch strictly increase.", action},
+       "The numbers of the fencing tokens of an epoch strictly increase.", action}};
+}
+
+static RuleTable rules_of_faults_and_members() {
+  using enum RuleKind;
+  const RulePremise ban{"ban of a node", {"offender_struck"}};
+  return {
       {"struck without proof", safety,
        "A node is banned from voting only on the evidence of two conflicting votes that it has "
        "signed.",
@@ -110,6 +115,12 @@ RuleTable advanced_bully_rule_table() {
       general_rule("recovery"),
       general_rule("steady leader"),
       general_rule("internal check")};
+}
+
+RuleTable advanced_bully_rule_table() {
+  RuleTable table = rules_of_leadership();
+  for (RuleSpec& rule : rules_of_faults_and_members()) table.push_back(std::move(rule));
+  return table;
 }
 
 }  // namespace lockstep::sim

@@ -5,10 +5,9 @@
 
 namespace lockstep::sim::sharded {
 
-RuleTable rule_table() {
+static RuleTable rules_of_shards() {
   using enum RuleKind;
   const RuleTable of_store = store::rule_table();
-  const RulePremise meeting{"successful 'meet' operation", {"meet"}};
   return {
       {"two groups serve",
        safety,
@@ -49,7 +48,13 @@ RuleTable rule_table() {
        "After the last fault, no change of a group's members lasts longer than "
        "expect.recovers_within, unless it adds a lost node.",
        {"change of a group's members", {"change_begun"}},
-       RuleTiming::quiet},
+       RuleTiming::quiet}};
+}
+
+static RuleTable rules_of_services() {
+  using enum RuleKind;
+  const RulePremise meeting{"successful 'meet' operation", {"meet"}};
+  return {
       {"revision falls",
        safety,
        "The revision of a key never decreases, also across moves.",
@@ -119,6 +124,12 @@ RuleTable rule_table() {
        liveness,
        "The operator of maintenance never waits for longer than healthy_within.",
        {"maintenance", {"maintenance"}}}};
+}
+
+RuleTable rule_table() {
+  RuleTable table = rules_of_shards();
+  for (RuleSpec& rule : rules_of_services()) table.push_back(std::move(rule));
+  return table;
 }
 
 }  // namespace lockstep::sim::sharded

@@ -10,6 +10,7 @@ namespace {
 // A data group ends a lease as expired, which the system group has granted and may have revoked.
 std::string broken_by_expiry(bool is_revoked) {
   kv::LoneReplica system;
+  system.ask(kv::RaiseLevel{});
   const kv::SessionId session = system.open();
   kv::Serial serial;
   const auto write = [&](kv::Action action) {

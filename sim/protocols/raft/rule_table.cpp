@@ -1,5 +1,7 @@
-// The rules of Raft. The first five are those of Figure 3 in the Raft paper.
+// The rules of Raft, and the signs of their premises.
+// The first five are those of Figure 3 in the Raft paper.
 #include "sim/protocols/raft/format.hpp"
+#include "sim/protocols/raft/rules.hpp"
 
 namespace lockstep::sim {
 
@@ -62,6 +64,17 @@ RuleTable raft_rule_table() {
           general_rule("steady leader"),
           general_rule("follower left behind"),
           general_rule("internal check")};
+}
+
+// The first three repeat metrics of `raft`, which a search and sharded Raft do not have.
+void RaftRules::add_signs(PremiseSigns& signs) const {
+  signs.add("candidacies", seen_.candidate);
+  signs.add("leaders_elected", !leaders_.empty());
+  signs.add("entries_committed", !committed_.empty());
+  signs.add("vote_granted", seen_.vote);
+  signs.add("promise_sent", seen_.promise);
+  signs.add("elected_after_commit", seen_.successor);
+  signs.add("read_lease_held", seen_.lease);
 }
 
 }  // namespace lockstep::sim

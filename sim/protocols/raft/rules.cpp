@@ -476,17 +476,6 @@ void RaftRules::check_new_leader(NodeId node) {
                " or before; its log ends at " + number(server.log.last_index()));
 }
 
-// The first three repeat metrics of `raft`, which a search and sharded Raft do not have.
-void RaftRules::add_signs(PremiseSigns& signs) const {
-  signs.add("candidacies", seen_.candidate);
-  signs.add("leaders_elected", !leaders_.empty());
-  signs.add("entries_committed", !committed_.empty());
-  signs.add("vote_granted", seen_.vote);
-  signs.add("promise_sent", seen_.promise);
-  signs.add("elected_after_commit", seen_.successor);
-  signs.add("read_lease_held", seen_.lease);
-}
-
 void RaftRules::report(NodeId node, Rule rule, const std::string& text) {
   static constexpr const char* names[] = {
       "election safety",      "leader append-only",   "log matching",

@@ -3,12 +3,10 @@
 
 namespace lockstep::sim::store {
 
-RuleTable rule_table() {
+static RuleTable rules_of_keys() {
   using enum RuleKind;
   const RulePremise append{"successful 'transact' operation", {"transact"}};
   const RulePremise change{"change that a watcher received", {"changes_told"}};
-  const RulePremise lease{"granted lease", {"lease_granted", "lock"}};
-  const RulePremise stored{"stored lease", {"lease_stored"}};
   return {
       {"strict serializability",
        safety,
@@ -48,7 +46,14 @@ RuleTable rule_table() {
        safety,
        "A watch stream that a server pushes has no gap, duplicate or partial revision, does not "
        "fall behind, and is not refused while its changes are kept.",
-       {"open watch stream", {"stream_served"}}},
+       {"open watch stream", {"stream_served"}}}};
+}
+
+static RuleTable rules_of_leases_and_tokens() {
+  using enum RuleKind;
+  const RulePremise lease{"granted lease", {"lease_granted", "lock"}};
+  const RulePremise stored{"stored lease", {"lease_stored"}};
+  return {
       {"lease ends early",
        safety,
        "A lease that is not revoked lasts for its time to live, counted from when an acknowledged "
@@ -86,6 +91,12 @@ RuleTable rule_table() {
        "A stream whose keys have not changed is not refused as too old while the history is within "
        "its limits.",
        {"stream that was refused as too old", {"stream_too_old"}}}};
+}
+
+RuleTable rule_table() {
+  RuleTable table = rules_of_keys();
+  for (RuleSpec& rule : rules_of_leases_and_tokens()) table.push_back(std::move(rule));
+  return table;
 }
 
 }  // namespace lockstep::sim::store

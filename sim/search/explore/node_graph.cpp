@@ -151,9 +151,10 @@ void NodeGraph::add_choices(NodeState& state) {
     state.timer_choices.push_back({timer.input, limit > 0, fired < limit});
   }
   state.wipe = add(Input{Kind::wipe, state.node});
-  state.restarts = {add(Input{Kind::restart, state.node})};
+  state.restart = add(Input{Kind::restart, state.node});
+  state.deleting_restarts.clear();
   for (std::uint32_t count = 1; !state.machine && count <= state.deletable; ++count)
-    state.restarts.push_back(
+    state.deleting_restarts.push_back(
         add(Input{.kind = Kind::restart, .node = state.node, .deleted = count}));
   state.crashes = {add(Input{Kind::crash, state.node})};
   state.syncs.clear();

@@ -44,8 +44,7 @@ struct NodeState {
   // Derived from the members below.
   std::vector<TimerChoice> timer_choices;
   std::vector<Id> syncs, crashes;  // inputs, by the number of writes that become durable
-  std::vector<Id> restarts;        // inputs, by the number of deleted records
-  Id wipe = 0;
+  Id wipe = 0, restart = 0;
   std::string role;
   std::uint64_t term = 0, commit = 0;
 
@@ -60,12 +59,13 @@ struct NodeState {
   std::vector<Id> durable;                       // records
   std::vector<Id> writes;                        // records that are not durable yet
   std::uint64_t synced = 0;                      // records of this incarnation
-  std::uint64_t deletable = 0;  // the oldest records, which the machine has released
 
   std::uint64_t guards_met = 0;  // derived: whether it plays each of the first roles in `only_to`
   // With `ordered_timers`, for the timers that the bounds let fire. `timer_choices` then leaves
   // out the timers that must wait for another one.
   std::shared_ptr<const Deadlines> deadlines;
+  std::uint64_t deletable = 0;        // the oldest records, which the machine has released
+  std::vector<Id> deleting_restarts;  // derived: the inputs that delete one of them, two and so on
 };
 
 struct StepResult {

@@ -246,7 +246,8 @@ void Transitions::add_node_moves(const State& state, const NodeState& node, bool
   const auto add = [&](Id input) { moves_.push_back({Move::Kind::local, input}); };
   if (!node.machine) {
     if (node.can_start && allows(Cuts::restarts, state.used[State::restarts] < plan_.restarts)) {
-      for (const Id restart : node.restarts) add(restart);
+      add(node.restart);
+      for (const Id restart : node.deleting_restarts) add(restart);
     }
     return;
   }

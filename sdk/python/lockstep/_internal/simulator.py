@@ -97,7 +97,7 @@ def remark_lines(summary: Mapping[str, Any]) -> list[str]:
     remarks, runs = summary.get("remarks"), summary.get("runs", 1)
     if not isinstance(remarks, list):  # a sweep of an earlier release
         return lines + [f"warning: {text}" for text in summary.get("warnings", [])] + list(summary.get("notes", []))
-    for remark in sorted(remarks, key=lambda one: one["severity"] != "warning"):
+    for remark in sorted(remarks, key=lambda one: bool(one["severity"] != "warning")):
         share = f"in {remark['runs']} of {runs} runs, " if runs > 1 and remark["runs"] else ""
         lines.append(f"{remark['severity']}: {share}{remark['text']}")
     return lines + list(summary.get("caveats", []))

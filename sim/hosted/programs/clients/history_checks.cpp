@@ -15,6 +15,7 @@
 #include "sim/hosted/programs/clients/lost_writes.hpp"
 #include "sim/hosted/programs/clients/read_values.hpp"
 #include "sim/hosted/programs/clients/result.hpp"
+#include "sim/hosted/programs/clients/success_count.hpp"
 #include "sim/hosted/programs/clients/transactions.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/promised_models.hpp"
@@ -30,29 +31,6 @@ constexpr RemarkKind answer_without_server{"answer_without_server"};
 constexpr RemarkKind stalled_servers{"stalled_servers"};
 
 constexpr const char* ask_the_server = "make config.client ask the server in every operation";
-
-struct SuccessCount {
-  std::uint64_t all = 0, sent = 0, ok = 0;
-  std::uint64_t local = 0;  // the successes that no server had a part in
-  std::map<std::string, std::uint64_t> errors;
-
-  void add(const HistoryOperation& operation, bool is_local) {
-    ++all;
-    if (is_local) ++local;
-    if (operation.reason == "never sent") return;
-    ++sent;
-    if (operation.outcome == HistoryOperation::Outcome::ok)
-      ++ok;
-    else if (!operation.reason.empty())
-      ++errors[operation.reason];
-  }
-  [[nodiscard]] bool are_all_local() const { return ok > 0 && local == ok; }
-  [[nodiscard]] std::string usual_error() const {
-    if (errors.empty()) return {};
-    const auto count = [](const auto& entry) { return entry.second; };
-    return " (most often " + std::ranges::max_element(errors, {}, count)->first + ")";
-  }
-};
 
 std::vector<std::size_t> places_of_reads(const FinalPhase& ending) {
   std::vector<std::size_t> places;
