@@ -156,7 +156,8 @@ sim::Outcome ProcessWorld::judge() {
   violations.insert(violations.end(), cluster_.violations().begin(), cluster_.violations().end());
 
   recovery_.finished();
-  sim::note_final_stall(scenario_, history, ended_, recovery_);
+  sim::note_final_stall(scenario_, history, ended_, network_.channels().counts.last_loss,
+                        recovery_);
   if (!stopped_early_) {
     sim::Channels& channels = network_.channels();
     sim::judge_recovery(scenario_.expect, recovery_, ended_, violations, outcome);
@@ -230,6 +231,11 @@ void ProcessWorld::list_checks(sim::Outcome& outcome) const {
       outcome.checks.skipped("expect.figures " + name, sim::not_observable_reason,
                              sim::not_observable_remedy);
   }
+  if (std::ranges::all_of(expect.claims.figures, [&](const auto& claim) {
+        const auto& [name, limit] = claim;
+        return protocol_->unmeasured().contains(name);
+      }))
+    outcome.checks.remove("expect.figures");
 }
 
 void ProcessWorld::write_trace(std::vector<sim::TracedStep> steps,

@@ -98,7 +98,7 @@ struct Gap {
 };
 
 struct Operation {
-  std::string client, outcome = "pending";
+  std::string client, verb, outcome = "pending";
   double invoked = 0, returned = 0;
 };
 
@@ -107,7 +107,9 @@ std::vector<Operation> read_operations(const std::filesystem::path& path) {
   for (const Json& line : read_lines(path)) {
     Operation& one = by_id[line.at("id").get<int>()];
     if (line.at("event") == "invoke") {
-      one = {.client = line.at("client").get<std::string>(), .invoked = ms_of(line)};
+      one = {.client = line.at("client").get<std::string>(),
+             .verb = line.at("verb").get<std::string>(),
+             .invoked = ms_of(line)};
     } else if (!line.at("t").is_null()) {
       one.outcome = line.at("event").get<std::string>();
       one.returned = ms_of(line);
@@ -123,7 +125,7 @@ std::vector<Operation> read_operations(const std::filesystem::path& path) {
 
 // As docs/reference/metrics.md defines them. REQUIRES: `latencies` is sorted and not empty.
 void mark_overdue(std::vector<Operation>& operations, const std::vector<double>& latencies,
-                  double end_ms) {
+                  bool is_down, double end_ms) {
   const double usual = std::max(attempt_timeout_ms, 2 * latencies[(latencies.size() - 1) * 9 / 10]);
   const bool is_stalled = std::ranges::none_of(operations, [&](const Operation& one) {
     return one.outcome == "ok" && end_ms - one.returned <= usual;
@@ -140,7 +142,8 @@ void mark_overdue(std::vector<Operation>& operations, const std::vector<double>&
         timed_out = std::max(timed_out, other.returned);
       }
     }
-    if (end_ms - one.invoked > patience || timed_out > succeeded) one.outcome = "overdue";
+    if (is_down || end_ms - one.invoked > patience || timed_out > succeeded)
+      one.outcome = "overdue";
   }
 }
 
@@ -152,16 +155,20 @@ void add_client_metrics(std::vector<Operation> operations, double down_since, do
   }
   if (latencies.empty()) return;
   std::ranges::sort(latencies);
-  mark_overdue(operations, latencies, end_ms);
+  mark_overdue(operations, latencies, down_since < end_ms, end_ms);
   NaiveMetric& slowest = metrics["latency_max_ms"] = {latencies.back()};
   double counted = 0, time = 0, served = 0;
   for (auto one = operations.begin(); one != operations.end(); ++one) {
     if (one->outcome == "pending") continue;
     if (one->outcome == "overdue")
       slowest = {std::max(slowest.value.value_or(0), end_ms - one->invoked), true};
-    const bool is_served_later = std::any_of(one, operations.end(), [&](const Operation& any) {
-      return any.client == one->client && any.outcome == "ok";
-    });
+    const auto succeeds_later = [&](std::string Operation::*key) {
+      return std::any_of(one, operations.end(), [&](const Operation& any) {
+        return any.*key == (*one).*key && any.outcome == "ok";
+      });
+    };
+    const bool is_served_later =
+        succeeds_later(&Operation::client) && succeeds_later(&Operation::verb);
     if (const double wait = one->returned - one->invoked;
         !is_served_later && wait >= attempt_timeout_ms - 1e-6)
       slowest = {std::max(slowest.value.value_or(0), wait), true};

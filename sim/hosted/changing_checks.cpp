@@ -26,9 +26,10 @@ constexpr std::uint64_t undoing_factor = 5;
 // campaign finds a rare violation too.
 std::map<std::string, std::vector<NodeChange>> changes_seen_by_worker;
 
+std::uint64_t runs_of_worker = 0;
+
 bool is_sampled(const sim::Scenario& scenario) {
-  static std::uint64_t runs_of_worker = 0;
-  return ++runs_of_worker <= 8 || scenario.seed % 64 == 1;
+  return runs_of_worker <= 8 || scenario.seed % 64 == 1;
 }
 
 std::string change_text(const NodeChange& change) {
@@ -97,8 +98,8 @@ sim::Outcome run_with_guarded_checks(const sim::Scenario& scenario, sim::Fabric&
   if (scenario.format->program.empty()) return run(scenario, fabric, options, {}).outcome;
   const bool is_worker = is_worker_process();
   // In a search or a schedule, the library undoes each change at once.
-  const bool is_thorough =
-      !is_worker || options.director != nullptr || scenario.expect.violates == machine_failure;
+  const bool is_thorough = !is_worker || ++runs_of_worker == 1 || options.director != nullptr ||
+                           scenario.expect.violates == machine_failure;
   CheckGuard guard;
   if (is_thorough || is_sampled(scenario))
     guard = {CheckGuard::Mode::watch, is_thorough ? effort_of_single_run : effort_in_series};

@@ -33,8 +33,8 @@ Duration slow_latency(const std::vector<HistoryOperation>& history) {
 }  // namespace
 
 OverdueOperations::OverdueOperations(const std::vector<HistoryOperation>& history, Instant ended,
-                                     Duration attempt_timeout)
-    : ended_(ended), patience_(attempt_timeout) {
+                                     Duration attempt_timeout, bool ends_in_outage)
+    : ended_(ended), patience_(attempt_timeout), ends_in_outage_(ends_in_outage) {
   std::optional<Duration> slowest;
   Instant last_success;
   std::map<NodeId, Instant> timed_out;  // the latest time, by client

@@ -22,12 +22,14 @@ struct Outcome;
 
 class OverdueOperations {
  public:
+  // If the run ends in an outage, every pending operation is overdue.
   OverdueOperations(const std::vector<HistoryOperation>& history, Instant ended,
-                    Duration attempt_timeout);
+                    Duration attempt_timeout, bool ends_in_outage = false);
 
   [[nodiscard]] bool contains(const HistoryOperation& operation) const {
     return is_pending(operation) && operation.invoked <= ended_ &&
-           (ended_ - operation.invoked > patience_ || unserved_.contains(operation.client));
+           (ends_in_outage_ || ended_ - operation.invoked > patience_ ||
+            unserved_.contains(operation.client));
   }
   // A longer wait is unusual: twice the slowest success, or less if all clients wait in vain.
   [[nodiscard]] Duration patience() const { return patience_; }
@@ -35,6 +37,7 @@ class OverdueOperations {
  private:
   Instant ended_;
   Duration patience_;
+  bool ends_in_outage_;
   std::set<NodeId> unserved_;  // clients whose latest finished operation timed out
 };
 

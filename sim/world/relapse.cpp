@@ -3,29 +3,64 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <map>
+#include <optional>
+#include <string_view>
 
 #include "core/text/to_text.hpp"
 #include "sim/world/overdue.hpp"
 #include "sim/world/stalls.hpp"
+#include "sim/world/unanswered.hpp"
 
 namespace lockstep::sim {
 
-void note_final_stall(const Scenario& scenario, const std::vector<HistoryOperation>& history,
-                      Instant ended, Recovery& recovery) {
-  if (!recovery.recovered || recovery.outage_since) return;
-  const Duration attempt = scenario.workload.attempt_timeout;
-  // Most runs end soon after a success, and skip the search.
-  const auto latest = std::find_if(history.rbegin(), history.rend(), [](const auto& operation) {
-    return operation.outcome == HistoryOperation::Outcome::ok;
-  });
-  if (latest == history.rend() || ended - latest->returned <= attempt * 2) return;
-  const Duration limit =
-      std::max(attempt * 2, OverdueOperations(history, ended, attempt).patience());
-  for (const Stall& stall : find_stalls(scenario, history, recovery.calm_since, ended, limit)) {
-    if (!stall.verb.empty() || !stall.lasts) continue;
-    recovery.outage_since = stall.from;
-    recovery.outage_may_be_chance = true;  // judge_stalls() knows better
+// The start of the earliest stall of one key that lasts to the end, as when a shard is lost.
+static std::optional<Instant> final_stall_of_key(const Scenario& scenario,
+                                                 const std::vector<HistoryOperation>& history,
+                                                 const OverdueOperations& overdue, Instant since) {
+  constexpr int least_unanswered = 3;
+  struct Key {
+    bool is_served = false;
+    int unanswered = 0;
+  };
+  std::map<std::string_view, Key> keys;
+  std::optional<Instant> start;
+  for (auto one = history.rbegin(); one != history.rend() && one->invoked >= since; ++one) {
+    if (one->key.empty()) continue;
+    Key& key = keys[one->key];
+    key.is_served = key.is_served || has_succeeded(*one);
+    if (key.is_served || may_fail(scenario, *one)) continue;
+    const bool is_unanswered =
+        is_pending(*one) ? overdue.contains(*one)
+                         : one->returned - one->invoked >= scenario.workload.attempt_timeout;
+    if (is_unanswered && ++key.unanswered >= least_unanswered) start = one->invoked;
   }
+  return start;
+}
+
+void note_final_stall(const Scenario& scenario, const std::vector<HistoryOperation>& history,
+                      Instant ended, Instant last_loss, Recovery& recovery) {
+  if (!recovery.recovered) return;
+  const Duration attempt = scenario.workload.attempt_timeout;
+  // Most runs leave no operation unanswered for long, and skip the search.
+  if (std::ranges::none_of(history, [&](const HistoryOperation& one) {
+        return !has_succeeded(one) && one.invoked >= recovery.calm_since &&
+               ended - one.invoked > attempt * 2;
+      }))
+    return;
+  const auto note = [&](Instant since) {
+    if (!recovery.outage_since)
+      recovery.outage_may_be_chance = true;  // judge_stalls() knows better
+    recovery.outage_since = std::min(since, recovery.outage_since.value_or(since));
+  };
+  const OverdueOperations overdue(history, ended, attempt);
+  const Duration limit = std::max(attempt * 2, overdue.patience());
+  for (const Stall& stall : find_stalls(scenario, history, recovery.calm_since, ended, limit)) {
+    if (stall.lasts && stall.is_systematic) note(stall.from);
+  }
+  const auto of_key =
+      final_stall_of_key(scenario, history, overdue, std::max(recovery.calm_since, last_loss));
+  if (of_key && ended - *of_key > attempt * 2) note(*of_key);
 }
 
 void doubt_recovery_without_quorum(const Expect& expect, Outcome& outcome) {

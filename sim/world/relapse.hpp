@@ -8,10 +8,11 @@
 
 namespace lockstep::sim {
 
-// Clients also notice outages of which the protocol's timeline knows nothing. Records a stall that
-// lasts to the end of the run as an open outage. Call this after Recovery::finished().
+// Clients also notice outages of which the protocol's timeline knows nothing. Records a stall of
+// all operations, of one kind or of one key as an open outage, if it lasts to the end. Call this
+// after Recovery::finished().
 void note_final_stall(const Scenario& scenario, const std::vector<HistoryOperation>& history,
-                      Instant ended, Recovery& recovery);
+                      Instant ended, Instant last_loss, Recovery& recovery);
 
 // Applies `expect.recovers_within` to the outages that followed the first recovery. Call this after
 // judge_recovery() and judge_stalls().

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "sim/world/faults/bursts.hpp"
 #include "sim/world/outcome.hpp"
 
 namespace lockstep::sim {
@@ -23,6 +24,25 @@ EndpointSet reached_by(std::uint32_t node, const std::vector<EndpointSet>& group
     return reached;
   }
   return {};
+}
+
+std::optional<Links> with_total_losses(const Links& links, const Bursts& bursts) {
+  const auto endpoints_in = [](const std::vector<bool>& is_member) {
+    EndpointSet set;
+    for (std::uint32_t n = 0; n < is_member.size(); ++n) {
+      if (is_member[n]) set.push_back(n);
+    }
+    return set;
+  };
+  std::optional<Links> cut;
+  for (const Bursts::Rule& rule : bursts.rules()) {
+    if (rule.kind != Burst::Kind::lose || rule.ratio.numerator < rule.ratio.denominator ||
+        !rule.messages.empty())
+      continue;
+    if (!cut) cut = links;
+    cut->cut(endpoints_in(rule.from), endpoints_in(rule.to));
+  }
+  return cut;
 }
 
 std::size_t largest_group_size(const std::vector<EndpointSet>& groups) {

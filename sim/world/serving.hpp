@@ -13,6 +13,7 @@
 
 namespace lockstep::sim {
 
+class Bursts;
 struct Outcome;
 
 struct ServiceState {
@@ -28,6 +29,8 @@ struct ServiceState {
 // The running nodes that exchange messages directly with `node`, including that node.
 [[nodiscard]] EndpointSet reached_by(std::uint32_t node, const std::vector<EndpointSet>& groups,
                                      const Links* links);
+// The links with a cut wherever a burst loses every message. None if there is no such burst.
+[[nodiscard]] std::optional<Links> with_total_losses(const Links& links, const Bursts& bursts);
 [[nodiscard]] std::size_t largest_group_size(const std::vector<EndpointSet>& groups);
 
 // For a protocol whose quorums are unknown: it serves while any node runs, and a leader counts if

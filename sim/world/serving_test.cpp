@@ -161,6 +161,52 @@ TEST_CASE("waits that are open at the end count") {
   CHECK(stalled.is_lower_bound("disk_wait_ms"));
 }
 
+TEST_CASE("an earlier outage does not hide the one in which the run ends") {
+  const Overrides patient{{"workload", R"({"clients": 2, "think": "50 ms", "timeout": "10 s"})"}};
+  const Outcome outcome = run_with_faults(
+      "raft", R"({"at": "1 s", "pause": "all", "for": "4 s"}, {"at": "9 s", "crash": "all"})",
+      patient);
+  CHECK(outcome.figure("availability") == doctest::Approx(0.9).epsilon(0.01));
+  CHECK(outcome.is_lower_bound("latency_max_ms"));
+}
+
+TEST_CASE("a cluster that serves only some operations or some keys has not recovered") {
+  const Overrides load{{"workload", R"({"clients": 4, "rate": "40 /s", "timeout": "1 s"})"},
+                       {"expect.recovers_within", "3 s"}};
+  const Outcome full = run_with_faults("raft", R"({"at": "3 s", "full_disk": "all"})", load);
+  CHECK(full.verdict != RunVerdict::pass);
+  CHECK(std::isnan(full.figure("recovery_ms")));
+  CHECK(full.is_lower_bound("latency_max_ms"));
+
+  Overrides halves = load;
+  halves.emplace_back("nodes", "6");
+  halves.emplace_back("config",
+                      R"({"map_members": ["n1", "n2", "n3"], "shards": {"": "g1", "k5": "g2"},
+      "groups": {"g1": {"members": ["n1", "n2", "n3"]}, "g2": {"members": ["n4", "n5", "n6"]}}})");
+  for (const char* fault : {R"({"at": "2 s", "partition": ["n4..n6", "rest"]})",
+                            R"({"at": "2 s", "crash": ["n4", "n5", "n6"]})"}) {
+    const Outcome half = run_with_faults("groups", fault, halves);
+    CHECK(half.verdict != RunVerdict::pass);
+    CHECK(std::isnan(half.figure("recovery_ms")));
+  }
+}
+
+TEST_CASE("the loss of every message is an outage") {
+  for (const char* protocol : {"raft", "bully", "lamport", "advanced_bully", "flood"}) {
+    CAPTURE(protocol);
+    const Outcome outcome = run_with_faults(protocol, R"({"at": "9 s", "lose": "1/1"})",
+                                            {{"expect.recovers_within", "3 s"}});
+    CHECK(outcome.verdict == RunVerdict::undecided);
+    CHECK(std::isnan(outcome.figure("recovery_ms")));
+  }
+}
+
+TEST_CASE("a leader without its quorum is not stable") {
+  const Outcome outcome = run_with_faults("lamport", R"({"at": "1 s", "crash": ["n1", "n2"]})",
+                                          {{"until.leader_stable_for", "2 s"}});
+  CHECK(outcome.ended == ms_in(10'000));
+}
+
 TEST_CASE("a deadline for each fault is not met by a cluster that ends without a majority") {
   const Overrides each{{"expect.recovers_each_within", "2 s"}};
   CHECK(run_with_faults("raft", R"({"at": "4 s", "crash": "all"})", each).verdict ==

@@ -124,11 +124,11 @@ std::string timeouts_text(const std::vector<const HistoryOperation*>& timeouts) 
                      to_text(timeouts.front()->invoked));
 }
 
-void remark_on_timeouts(const std::vector<const HistoryOperation*>& timeouts, Remarks& remarks) {
+void remark_on_timeouts(const std::vector<const HistoryOperation*>& timeouts, const char* clause,
+                        Remarks& remarks) {
   remarks.add(timed_out_operations,
-              timeouts_text(timeouts) +
-                  ", although no fault was active; check that the nodes reply to every request, "
-                  "or lower the load");
+              fmt::format("{}, {}; check that the nodes reply to every request, or lower the load",
+                          timeouts_text(timeouts), clause));
 }
 
 }  // namespace
@@ -152,7 +152,7 @@ void remark_on_failed_operations(const Scenario& scenario,
     failed += !has_succeeded(one);
     if (has_timed_out(scenario, one)) timeouts.push_back(&one);
   }
-  if (!timeouts.empty()) remark_on_timeouts(timeouts, remarks);
+  if (!timeouts.empty()) remark_on_timeouts(timeouts, "although no fault was active", remarks);
   if (failed >= 5 && 2 * failed > ended && failed > timeouts.size()) {
     remarks.add(
         mostly_failed_operations,
@@ -195,7 +195,7 @@ void judge_unanswered(const Scenario& scenario, const std::vector<HistoryOperati
   const bool is_late = timeouts.back()->returned - quiet_since > bound;
   if (!must_answer_everything(scenario) || !timeouts_are_alike(operations, timeouts) ||
       !(is_late || alternate_with_successes(timeouts))) {
-    if (is_late) remark_on_timeouts(timeouts, remarks);
+    if (is_late) remark_on_timeouts(timeouts, "even after the deadline for recovery", remarks);
     return;
   }
   violations.push_back(

@@ -121,13 +121,17 @@ void name_instants(const Scenario& scenario, Outcome& outcome) {
   }
 }
 
-// The waits of the operations that timed out after their client's last success.
+// The waits of the operations that timed out after the last success of their client or their kind.
 static void add_final_timeouts(const std::vector<HistoryOperation>& history,
                                const Workload& workload, std::vector<std::int64_t>& waits) {
   std::set<NodeId> served;
+  std::set<std::string_view> verbs;
   for (auto one = history.rbegin(); one != history.rend(); ++one) {
-    if (one->outcome == HistoryOperation::Outcome::ok) served.insert(one->client);
-    if (is_pending(*one) || served.contains(one->client)) continue;
+    if (one->outcome == HistoryOperation::Outcome::ok) {
+      served.insert(one->client);
+      verbs.insert(one->verb);
+    }
+    if (is_pending(*one) || (served.contains(one->client) && verbs.contains(one->verb))) continue;
     if (const Duration wait = one->returned - one->invoked; wait >= workload.attempt_timeout)
       waits.push_back(wait.ns());
   }
@@ -138,7 +142,7 @@ void add_client_figures(const Workload& workload, const std::vector<HistoryOpera
   const auto add = [&](const char* name, double value) {
     outcome.figures.emplace_back(name, value);
   };
-  const OverdueOperations overdue(history, ended, workload.attempt_timeout);
+  const OverdueOperations overdue(history, ended, workload.attempt_timeout, down_since.has_value());
   std::vector<std::int64_t> successes, waits;
   successes.reserve(history.size());
   double failed = 0;

@@ -108,7 +108,8 @@ class Premises(Project):
         self.assertIn(sentence, self.lockstep("list", "--rules", "--protocol", "store"))
         self.assertIn("raft", self.lockstep("list", "--rules", "--protocol", "rafd", code=64))
 
-        violation, = self.summary(1, protocol="raft", down=["n2", "n3"], expect={"recovers_within": "1 s"})["violations"]
+        summary = self.summary(1, protocol="raft", down=["n2", "n3"], expect={"recovers_within": "1 s"})
+        violation, = summary["violations"]
         self.assertEqual((violation["rule"], violation["kind"]), ("recovery", "liveness"))
         self.assertIn(violation["sentence"], self.lockstep("run", "s.json", "--no-write", "--verbose", code=1))
 

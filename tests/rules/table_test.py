@@ -37,7 +37,8 @@ def expected_violations() -> Iterator[tuple[str, str]]:
     """The test scenarios.all fails if one of these scenarios does not violate its rule."""
     for path in ROOT.glob("scenarios/*/*.json"):
         scenario = json.loads(STRING_OR_COMMENT.sub(lambda match: match[1] or "", path.read_text()))
-        if isinstance(scenario, dict) and scenario.get("protocol") in TABLE and "violates" in scenario.get("expect", {}):
+        is_built_in = isinstance(scenario, dict) and scenario.get("protocol") in TABLE
+        if is_built_in and "violates" in scenario.get("expect", {}):
             yield scenario["protocol"], scenario["expect"]["violates"]
 
 

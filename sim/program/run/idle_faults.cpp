@@ -54,6 +54,7 @@ const char* why_void(const Scenario& scenario, const Outcome& outcome, const std
   if (!outcome.messages) return nullptr;  // real nodes do not show every effect
   if (const SignOfEffect* const sign = find_sign(kind))
     return was_seen(outcome, sign->condition) ? nullptr : sign->otherwise;
+  if (kind == "slow_disk" && !scenario.format->has_records) return "the protocol stores nothing";
   if (kind == "clock" && !was_seen(outcome, "clock_jumped") && !was_seen(outcome, "clock_drifted"))
     return "it changed no clock";
   // A cut also resets idle connections.
@@ -134,7 +135,9 @@ void note_idle_faults(const Scenario& scenario, Outcome& outcome) {
   if (!outcome.violations.empty()) return;  // the run may have ended before its faults
   if (scenario.exploration && scenario.exploration->schedule) return;
   for (const auto& [kind, listed] : faults_by_kind(scenario)) {
-    const std::uint64_t hits = hits_of(outcome, kind, listed.needs_running_node);
+    // A node that is down meets a lasting fault only if it is restarted.
+    const bool needs_running_node = listed.needs_running_node || !was_seen(outcome, "restarted");
+    const std::uint64_t hits = hits_of(outcome, kind, needs_running_node && kind != "wipe");
     const char* const cause = hits == 0 ? nullptr : why_void(scenario, outcome, kind);
     const std::size_t count = listed.places.size();
     if (hits >= count && cause == nullptr) continue;

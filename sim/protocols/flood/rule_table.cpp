@@ -12,7 +12,7 @@ RuleTable flood_rule_table() {
   const RulePremise fetch{"fetch request",
                           {"fetch_requested"},
                           false,
-                          "keep the peer running and logged in when its order is due"};
+                          "keep the peer running and logged in, with space on its disk"};
   return {{"passed on twice", safety,
            "A peer forwards a query at most once to each neighbour, and a random walk to only one "
            "neighbour.",

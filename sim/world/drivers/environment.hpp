@@ -115,7 +115,9 @@ class Environment final : public FaultableSimulation, public Console<typename P:
     visit_inline(handle_and_free, item);
     if (run.scenario.until.leader_stable_for) {
       const auto since = step.watch.leader_since();
-      if (since && run.now - *since >= *run.scenario.until.leader_stable_for) run.stopped = true;
+      if (since && run.now - *since >= *run.scenario.until.leader_stable_for &&
+          (run.timeline.has_leader() || *since == run.now))
+        run.stopped = true;
     }
   }
 

@@ -86,13 +86,19 @@ class ClusterChecks {
   }
 
   [[gnu::noinline]] void note_service() {
+    const auto lossy = with_total_losses(run_.channels.links(), run_.channels.bursts());
+    const auto view = lossy ? step_.nodes.cluster(*lossy) : step_.cluster();
     ServiceState state;
     if constexpr (provides::service<P>) {
-      state = step_.watch.service(step_.cluster());
+      state = step_.watch.service(view);
     } else {
       const auto leads = [this](std::uint32_t n) { return run_.vacancies.leads(n); };
-      state = service_without_quorum(step_.cluster().groups, leads);
+      state = service_without_quorum(view.groups, leads);
     }
+    // Nodes that are connected but hear nothing cannot keep agreeing.
+    if (lossy && largest_group_size(view.groups) < 2 &&
+        largest_group_size(step_.cluster().groups) > 1)
+      state.serves = false;
     state.elections += run_.vacancies.promotions();
     run_.timeline.note(run_.now, state);
     run_.recovery.note_service(state.serves, run_.now, run_.channels.counts.last_loss);

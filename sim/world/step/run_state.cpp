@@ -113,7 +113,7 @@ void RunState::end_trace() { options.listener(std::move(traced)); }
 void RunState::begin_outcome(Outcome& outcome, bool checks_linearizability) {
   if (engine) engine->finish(stopped, outcome);
   recovery.finished();
-  note_final_stall(scenario, load.history(), now, recovery);
+  note_final_stall(scenario, load.history(), now, channels.counts.last_loss, recovery);
   const bool judges_recovery = !stopped && !is_ignored(scenario, "recovery");
   if (judges_recovery && lacks_quorum && recovery.outage_since) {
     doubt_recovery_without_quorum(scenario.expect, outcome);

@@ -202,6 +202,7 @@ LongestWait longest_wait(const std::vector<HistoryOperation>& history, Instant e
   std::int64_t open = 0;
   bool waiting = false;
   Instant since;  // meaningful while waiting
+  Instant resumes_until;  // a client that asks again soon after a failure is still without success
   const auto waited = [&](Instant until, bool to_the_end) {
     if (waiting && until - since > longest.length) longest = {since, until - since, to_the_end};
   };
@@ -209,18 +210,19 @@ LongestWait longest_wait(const std::vector<HistoryOperation>& history, Instant e
     switch (event.kind) {
       case Event::invoked: ++open; [[fallthrough]];
       case Event::invoked_unknown:
-        if (!waiting) since = event.at;
+        if (!waiting && event.at >= resumes_until) since = event.at;
         waiting = true;
         break;
       case Event::failed:
         if (--open > 0) break;
         waited(event.at, false);
         waiting = false;
+        resumes_until = event.at + (event.at - since) / 4;
         break;
       case Event::completed: --open; [[fallthrough]];
       case Event::completed_at_once:
         waited(event.at, false);
-        since = event.at;
+        since = resumes_until = event.at;
         waiting = open > 0;
         break;
     }

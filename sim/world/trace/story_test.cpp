@@ -200,6 +200,8 @@ TEST_CASE("the longest wait counts only while somebody waits") {
         std::tuple(at_ms(9000), milliseconds(1000), true));
   CHECK(wait({operation(100, 200, failed), operation(400, 450)}) ==
         std::tuple(at_ms(100), milliseconds(100), false));
+  CHECK(wait({operation(100, 2100, failed), operation(2150, 4150, failed)}) ==
+        std::tuple(at_ms(100), milliseconds(4050), false));
   CHECK(wait({operation(100, 100)}) == std::tuple(Instant(), Duration(0), false));
   CHECK(wait({operation(100, 0, unknown), operation(120, 120), operation(5000, 5000)}) ==
         std::tuple(at_ms(100), milliseconds(20), false));
