@@ -19,6 +19,8 @@ constexpr std::size_t linger_bytes = 8 * 1024 * 1024;
 constexpr auto pipeline_slice = std::chrono::microseconds(500);
 // A larger body would take too long to copy and encrypt at once.
 constexpr std::size_t largest_whole_body = 2 * 1024 * 1024;
+// How far a body may fall behind the pace that body_time requires, while others wait for its share.
+constexpr auto tolerated_lag = std::chrono::seconds(2);
 
 class StringBody final : public HttpBody {
  public:
@@ -40,8 +42,9 @@ class StringBody final : public HttpBody {
 
 class Reply final : public HttpAnswer::Sink {
  public:
-  Reply(std::weak_ptr<Connection> connection, std::uint64_t request)
-      : connection_(std::move(connection)), request_(request) {}
+  Reply(std::weak_ptr<Connection> connection, std::uint64_t request,
+        std::unique_ptr<Allowance::Share> share)
+      : connection_(std::move(connection)), request_(request), share_(std::move(share)) {}
   ~Reply() override {
     if (!sent_) send(refusal_response(500, "the request was dropped without an answer"));
   }
@@ -51,6 +54,7 @@ class Reply final : public HttpAnswer::Sink {
   void send(HttpResponse&& response) override {
     if (sent_) return;
     sent_ = true;
+    share_.reset();
     if (const auto connection = connection_.lock())
       connection->answer(request_, std::move(response));
   }
@@ -62,8 +66,17 @@ class Reply final : public HttpAnswer::Sink {
  private:
   std::weak_ptr<Connection> connection_;
   std::uint64_t request_;
+  std::unique_ptr<Allowance::Share> share_;  // the handler has the body even if the client is gone
   bool sent_ = false;
 };
+
+HttpResponse busy_response() {
+  return {.status = 503,
+          .body = R"({"outcome":"failed","reason":"too many large requests are under way, so )"
+                  R"(nothing was done; retry, or send fewer at a time"})"
+                  "\n",
+          .headers = {{"Retry-After", "1"}}};
+}
 
 }  // namespace
 
@@ -150,7 +163,8 @@ void Connection::pour() {
 }
 
 void Connection::parse() {
-  if (channel_->arrived().empty()) return await_bytes();
+  const bool has_waited = parser_ && parser_->complete();
+  if (channel_->arrived().empty() && !has_waited) return await_bytes();
   const bool begins = !parser_;
   if (begins) {
     parser_ = std::make_unique<RequestParser>(service_->options);
@@ -158,6 +172,8 @@ void Connection::parse() {
   }
   channel_->consume(parser_->put(channel_->arrived()));
   if (parser_->refusal().status != 0) return refuse(parser_->refusal());
+  if (parser_->request().body.size() > RequestParser::small_body && !share_ && !take_share())
+    return;
   if (parser_->complete()) return deliver();
   if (begins) deadline_ = Clock::now() + to_clock(service_->options.header_time);
   if (parser_->headers_complete() && !continued_) {
@@ -168,6 +184,42 @@ void Connection::parse() {
     }
   }
   await_bytes();
+}
+
+bool Connection::take_share() {
+  const auto on_grant = [executor = channel_->executor(), weak = std::weak_ptr(self())] {
+    asio::post(executor, [weak] {
+      if (const auto connection = weak.lock()) connection->resume();
+    });
+  };
+  share_ =
+      std::make_unique<Allowance::Share>(service_->allowance, parser_->largest_body(), on_grant);
+  if (share_->is_granted()) {
+    use_share();
+    return true;
+  }
+  state_ = State::waiting;
+  deadline_ = Clock::now() + to_clock(service_->options.waiting_time);
+  return false;
+}
+
+void Connection::use_share() {
+  if (parser_->states_length()) parser_->request().body.reserve(share_->bytes());
+  deadline_ = Clock::now() + to_clock(service_->options.body_time);
+}
+
+void Connection::resume() {
+  if (state_ != State::waiting) return;
+  use_share();
+  state_ = State::parsing;
+  advance();
+}
+
+bool Connection::holds_others_up(Clock::time_point now) const {
+  if (state_ != State::reading || !share_ || !service_->allowance->has_queue()) return false;
+  const double missing = 1 - static_cast<double>(parser_->request().body.size()) /
+                                 static_cast<double>(share_->bytes());
+  return deadline_ - now + tolerated_lag < to_clock(service_->options.body_time) * missing;
 }
 
 void Connection::deliver() {
@@ -186,7 +238,8 @@ void Connection::deliver() {
   conditions_ = Preconditions::of_read(request);
   state_ = State::handling;
   const std::weak_ptr<Connection> weak = self();
-  service_->handler(std::move(request), HttpAnswer(std::make_shared<Reply>(weak, ++request_)));
+  service_->handler(std::move(request),
+                    HttpAnswer(std::make_shared<Reply>(weak, ++request_, std::move(share_))));
   if (state_ != State::closed) service_->look_at_seat(*this);
 }
 
@@ -258,6 +311,7 @@ void Connection::refuse(const Refusal& refusal) {
 }
 
 void Connection::finish(const HttpResponse& response) {
+  share_.reset();
   append_response(out_, response, {.head = head_, .keep_alive = false, .old = old_});
   state_ = State::finishing;
 }
@@ -342,8 +396,14 @@ void Connection::sweep(Clock::time_point now) {
     ++service_->counters.timed_out;
     return close();
   }
-  if (now < deadline_) return;
+  if (now < deadline_ && !holds_others_up(now)) return;
   if (state_ == State::lingering) return close();
+  if (state_ == State::waiting) {
+    ++service_->counters.failed;
+    head_ = false;
+    finish(busy_response());
+    return advance();
+  }
   if (state_ != State::reading) return;
   if (!parser_) return close();
   refuse({408, parser_->headers_complete() ? "the body did not come in time"
@@ -361,6 +421,7 @@ void Connection::close() {
   state_ = State::closed;
   channel_->close();
   rest_.reset();
+  share_.reset();
   if (!advancing_) seat.reset();  // otherwise a handler may be at it
   service_->remove(*this);
 }

@@ -39,6 +39,7 @@ class Connection final : public Session, public HttpChannel::User {
     greeting,   // the handshake of TLS is under way
     parsing,    // what is in the buffer
     reading,    // the buffer holds no whole request
+    waiting,    // a large body is not read until the allowance has room for it
     handling,   // a request waits for its answer
     pouring,    // an answer leaves piece by piece
     streaming,  // the head of a stream is written, and the stream is about to take over
@@ -52,6 +53,11 @@ class Connection final : public Session, public HttpChannel::User {
   void advance_later();
   void parse_for_a_slice();
   void parse();
+  // False: the request has to wait.
+  [[nodiscard]] bool take_share();
+  void use_share();
+  void resume();
+  [[nodiscard]] bool holds_others_up(Clock::time_point now) const;
   void deliver();
   void begin_stream(const HttpResponse& response);
   void hand_over();
@@ -70,12 +76,13 @@ class Connection final : public Session, public HttpChannel::User {
   std::shared_ptr<HttpChannel> channel_;
   Client client_;
   std::unique_ptr<RequestParser> parser_;      // from the first byte of a request to its last
+  std::unique_ptr<Allowance::Share> share_;    // of a large request, until it is delivered
   std::string out_;                            // not yet given to the socket
   std::shared_ptr<HttpBody> rest_;             // while it is prepared, and while pouring
   std::unique_ptr<Preconditions> conditions_;  // of the latest request, if it has any
   std::unique_ptr<HttpResponse> handshake_;    // what answers the latest request's, if it has one
   std::function<void(std::shared_ptr<HttpStream>)> opened_;  // while streaming
-  Clock::time_point deadline_;  // of the state: greeting, parsing and reading, or lingering
+  Clock::time_point deadline_;  // of the state: greeting, parsing, reading, waiting or lingering
   std::size_t linger_left_;
   std::uint64_t request_ = 0;  // number of the latest
   State state_ = State::parsing;

@@ -189,6 +189,46 @@ TEST_CASE("answers that are still being prepared count as well, and are freed at
   CHECK(alive == 2);
 }
 
+std::string large_post(std::string_view path, std::size_t length, std::size_t sent) {
+  return "POST " + std::string(path) +
+         " HTTP/1.1\r\nHost: h\r\nContent-Length: " + std::to_string(length) + "\r\n\r\n" +
+         std::string(sent, 'x');
+}
+
+TEST_CASE("large requests wait for the allowance or get 503, and small ones pass them") {
+  HttpOptions options;
+  options.in_flight_bytes = 30'000;
+  options.waiting_time = seconds(2);
+  TestServer server(options);
+  RawClient(server.port).say(large_post("/hold", 40'000, 40'000));  // and hangs up
+  REQUIRE(eventually([&] { return server.counters().requests == 1; }));
+  const Answered refused = RawClient(server.port).ask(large_post("/", 20'000, 20'000));
+  CHECK(refused.status == 503);
+  CHECK(refused.head.find("Retry-After") != std::string::npos);
+  RawClient whole(server.port), in_parts(server.port);
+  whole.say(large_post("/", 17'000, 17'000));
+  in_parts.say(large_post("/", 60'000, 60'000));
+  CHECK(RawClient(server.port).ask(large_post("/", 16'000, 16'000)).status == 200);
+  CHECK(server.counters().requests == 2);
+  server.on_io([&] { server.held.front()({}); });
+  CHECK(whole.hear().body.size() == 17'007);
+  CHECK(in_parts.hear().body.size() == 60'007);
+}
+
+TEST_CASE("a body that stops arriving gives its share to a request that waits") {
+  HttpOptions options;
+  options.in_flight_bytes = 1;
+  options.waiting_time = seconds(20);
+  TestServer server(options);
+  RawClient stalled(server.port);
+  stalled.say(large_post("/", 1'000'000, 20'000));
+  CHECK(eventually([&] {
+    CHECK(RawClient(server.port).ask(large_post("/", 20'000, 20'000)).status == 200);
+    return server.counters().timed_out == 1;
+  }));
+  CHECK(stalled.hear().status == 408);
+}
+
 TEST_CASE("two thousand idle connections are cheap and harm nobody") {
   rlimit limit{};
   REQUIRE(::getrlimit(RLIMIT_NOFILE, &limit) == 0);

@@ -11,7 +11,6 @@ namespace beast = boost::beast;
 namespace http = boost::beast::http;
 namespace {
 
-constexpr std::size_t reserve_at_once = 64 * 1024;
 constexpr std::size_t usual_headers = 6;
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
@@ -39,6 +38,8 @@ bool RequestParser::wants_stream() const {
   return upgrade() && request_.method == "GET" && request_.header("upgrade") != nullptr &&
          beast::iequals(*request_.header("upgrade"), "websocket");
 }
+
+std::size_t RequestParser::largest_body() const { return states_length() ? length_ : body_limit_; }
 
 std::size_t RequestParser::put(std::string_view bytes) {
   std::size_t used = 0;
@@ -130,10 +131,8 @@ void RequestParser::on_header_impl(Error& error) {
 }
 
 void RequestParser::on_body_init_impl(const Length& length, Error&) {
-  // No more than this before the bytes are there: a length costs a client nothing to claim.
-  if (length)
-    request_.body.reserve(
-        static_cast<std::size_t>(std::min<std::uint64_t>(*length, reserve_at_once)));
+  length_ = static_cast<std::size_t>(length.value_or(0));
+  request_.body.reserve(std::min(length_, small_body));
 }
 
 std::size_t RequestParser::on_body_impl(Text body, Error&) {

@@ -33,7 +33,14 @@ class RequestParser final : private boost::beast::http::basic_parser<true> {
   [[nodiscard]] bool wants_stream() const;
   [[nodiscard]] bool keep_alive() const { return basic_parser::keep_alive(); }
   [[nodiscard]] bool old() const { return version_ < 11; }  // HTTP/1.0
+  // The body's length, or the limit for it if the request states none.
+  [[nodiscard]] std::size_t largest_body() const;
+  [[nodiscard]] bool states_length() const { return !chunked(); }
   HttpRequest& request() { return request_; }
+
+  // No more memory is reserved for a body before its bytes arrive, because a length costs a client
+  // nothing to claim. Nor does a body of this size count towards HttpOptions::in_flight_bytes.
+  static constexpr std::size_t small_body = 16 * 1024;
 
  private:
   using Error = boost::system::error_code;
@@ -60,6 +67,7 @@ class RequestParser final : private boost::beast::http::basic_parser<true> {
   std::size_t body_limit_;
   HttpRequest request_;
   Refusal refusal_;
+  std::size_t length_ = 0;        // of the body, if the request states it
   std::size_t header_bytes_ = 0;  // taken so far
   int version_ = 0;               // 0: the request line is not complete
   int hosts_ = 0;

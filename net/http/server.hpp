@@ -137,6 +137,10 @@ struct HttpOptions {
   // While it says true, a newcomer beyond `connections` closes the oldest connection whose seat is
   // empty, and gets 503 only where there is none.
   std::function<bool()> makes_room = {};
+  // For all request bodies above 16 KiB, from their arrival to their answer. The rest of a further
+  // one is not read until it fits, and it is answered 503 if that takes `waiting_time`.
+  std::size_t in_flight_bytes = SIZE_MAX;
+  Duration waiting_time = seconds(5);
 };
 
 struct HttpCounters {

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "net/http/allowance.hpp"
 #include "net/http/channel.hpp"
 #include "net/http/server.hpp"
 
@@ -69,6 +70,7 @@ struct Service {
   const HttpOptions options;
   const HttpServer::Handler handler;
   Log& log;
+  const std::shared_ptr<Allowance> allowance = std::make_shared<Allowance>(options.in_flight_bytes);
   HttpCounters counters;
   bool draining = false;
   bool gone = false;  // the server is destroyed, and perhaps whoever it would call
