@@ -28,6 +28,12 @@ std::optional<kv::Operation> operation_of(const Json& json) {
   return std::nullopt;
 }
 
+// A batch of such operations leaves the same values behind if it runs twice.
+bool is_repeatable(const kv::Operation& operation) {
+  return std::holds_alternative<kv::Get>(operation) || std::holds_alternative<kv::Put>(operation) ||
+         std::holds_alternative<kv::Delete>(operation);
+}
+
 }  // namespace
 
 struct Api::Batch {
@@ -72,10 +78,10 @@ std::optional<net::HttpResponse> Api::take_operation(Batch& batch) {
                                     operation ? fmt::format("has none: a key has 1 to {} bytes",
                                                             kv::longest_key)
                                               : "is none"));
-  if (!kv::is_read(*operation) && batch.request.header("idempotency-key") != nullptr)
+  if (!is_repeatable(*operation) && batch.request.header("idempotency-key") != nullptr)
     return refused(400,
-                   "a batch does not support Idempotency-Key, so nothing was done; send the writes "
-                   "one by one, or as one transaction");
+                   "Idempotency-Key does not protect an append or a cas in a batch, so nothing was "
+                   "done; send the writes one by one, or as one transaction");
   if (batch.fence) operation = fenced(std::move(*operation), *batch.fence);
   kv::Plain plain = kv::Plain::none;
   if (has_actions()) {

@@ -286,7 +286,10 @@ def check_timeout_in_session(build, folder):
             return {"Idempotency-Key": f"{session}.{serial}"}
         check(until(lambda: ask(place, "PUT", "/v1/kv/k", b"v", once(1)).status == 200), "a session writes")
         said = ask(place, "POST", "/v1/kv:batch", '{"operations": [{"append": "k", "value": "w"}]}', once(2))
-        check(said.status == 400 and b"Idempotency-Key" in said.body, "a batch of writes refuses the header", said)
+        check(said.status == 400 and b"Idempotency-Key" in said.body, "a batch with an append refuses the header", said)
+        repeatable = '{"operations": [{"delete": "k"}, {"put": "k", "value": "v"}]}'
+        said = ask(place, "POST", "/v1/kv:batch", repeatable, once(2))
+        check(said.status == 200 and b"failed" not in said.body, "one that is safe to repeat runs", said)
         said = ask(place, "POST", "/v1/kv:batch", '{"operations": [{"get": "k"}]}', once(2))
         check(said.json() == {"results": [{"outcome": "found", "value": "v"}]}, "and one of reads ignores it", said)
         cluster.kill(2)
