@@ -4,13 +4,16 @@
 namespace lockstep::node {
 
 agenda::Reach Api::agenda_reach() {
-  const auto act = [this](kv::Action action, const KeyValueService::Then<kv::Result>& then) {
+  const auto act = [this](kv::Action action, bool is_exempt,
+                          const KeyValueService::Then<kv::Result>& then) {
     if (!has_actions() || !service().unsupported(Feature::groups).empty())
       return then(std::nullopt);
     if (kv::only_reads(action))
       return service().read(
           kv::ClientRequest{{}, {}, {}, kv::Authorized{.action = std::move(action)}}, then);
-    service().run(authorized(kv::the_operator, std::move(action)), [then](kv::ClientReply&& reply) {
+    kv::Authorized write = authorized(kv::the_operator, std::move(action));
+    if (is_exempt) write.capacity = 0;
+    service().run(std::move(write), [then](kv::ClientReply&& reply) {
       auto* const finished = std::get_if<kv::Finished>(&reply);
       then(finished != nullptr ? std::optional(std::move(finished->result)) : std::nullopt);
     });

@@ -71,7 +71,8 @@ struct Config {
   Duration request_timeout = seconds(5);  // of a client's operation
   std::size_t body_bytes = 1024 * 1024;
   std::size_t connections = 4096;
-  std::uint64_t store_bytes = 0;  // 0: by this machine's memory and disk
+  std::uint64_t store_bytes = 0;   // 0: by this machine's memory and disk
+  std::uint64_t memory_bytes = 0;  // 0: all that this process may use
   std::size_t watches = 100'000;
   std::uint64_t segment_bytes = 64 * 1024 * 1024;
   std::uint64_t checkpoint_bytes = 4 * 1024 * 1024;

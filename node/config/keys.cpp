@@ -304,6 +304,8 @@ const std::vector<Key> table{
     whole_key("limits.body_bytes", 1, largest_message, of_node(&Config::body_bytes),
               "Maximum size of a request body"),
     whole_key("limits.connections", 1, many, of_node(&Config::connections), "Max API connections"),
+    whole_key("limits.memory_bytes", 0, 1024 * tib, of_node(&Config::memory_bytes),
+              "Memory from which the memory budget is derived; 0: all that the process may use"),
     whole_key("limits.store_bytes", 0, 1024 * tib, of_node(&Config::store_bytes),
               "Store size above which new data gets HTTP 507; 0 derives it from memory and disk"),
     whole_key("limits.watches", 2, 10 * many, of_node(&Config::watches), "Max concurrent watches"),

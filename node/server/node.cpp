@@ -18,6 +18,7 @@
 #include "node/config/keys.hpp"
 #include "node/config/notify.hpp"
 #include "node/crypto/certificates.hpp"
+#include "node/store/memory_limits.hpp"
 #include "node/system/version.hpp"
 
 namespace lockstep::node {
@@ -45,6 +46,9 @@ net::HttpOptions http_options(const Config& config, const Authenticator& authent
   options.port = at.port;
   options.body_bytes = config.body_bytes;
   options.connections = config.connections;
+  options.in_flight_bytes = request_allowance(config);
+  options.waiting_time = config.request_timeout;
+  options.unsent_bytes = std::min(options.unsent_bytes, response_allowance(config));
   options.tls = certificate_for_clients(config);
   options.makes_room = [&authenticator] { return authenticator.is_closed(); };
   return options;

@@ -142,7 +142,7 @@ StoreDriver::StoreDriver(net::asio::io_context& io, const Config& config, net::S
   load({raft::Member{config.id, identity_.start().folder}, settings, seed});
   journal_ = open_store_journal(config, machine(), settings, seed, log);
   driver_.value().observe(journal_.get());
-  keep_memory_for(config.body_bytes);
+  keep_memory_for(config);
   transport_.on_part([this](NodeId from) { hear_part(from); });
 }
 
@@ -390,6 +390,7 @@ void StoreDriver::hear_ping(NodeId from, Ping ping) {
 
 void StoreDriver::carry(ServiceId service, NodeId to, net::Channel channel,
                         std::string_view message) {
+  if (overfills_queue(config_, transport_, to, message.size())) return;
   buffer_.clear();
   append_parcel(service, message, buffer_);
   static_assert(enumerator_count(ServiceId{}) < net::lane_count);  // lane 0 is the store's
@@ -397,7 +398,8 @@ void StoreDriver::carry(ServiceId service, NodeId to, net::Channel channel,
 }
 
 void StoreDriver::send(NodeId to, const Envelope& envelope, net::Channel channel) {
-  transport_.send(to, channel, encoded(envelope));
+  const std::string_view bytes = encoded(envelope);
+  if (!overfills_queue(config_, transport_, to, bytes.size())) transport_.send(to, channel, bytes);
 }
 
 void StoreDriver::announce(const Envelope& word) {

@@ -9,12 +9,31 @@
 
 #include <algorithm>
 
+#include "node/store/memory_limits.hpp"
+
 namespace lockstep::node {
 
-void keep_memory_for(std::size_t body_bytes) {
+bool overfills_queue(const Config& config, const net::Transport& transport, NodeId to,
+                     std::size_t message_bytes) {
+  constexpr std::size_t small_message = std::size_t{32} << 10;
+  if (message_bytes <= small_message) return false;
+  static const std::size_t usual_limit = net::TransportOptions().queue_bytes;
+  const std::uint64_t limit = std::max(safe_memory_budget(config) / 4, std::uint64_t{8} << 20);
+  if (limit >= usual_limit) return false;
+  return std::ranges::any_of(transport.status(), [&](const net::PeerStatus& peer) {
+    return peer.id == to && peer.queued_bytes > limit;
+  });
+}
+
+void keep_memory_for(const Config& config) {
+  const std::size_t body_bytes = config.body_bytes;
 #ifdef __GLIBC__
   constexpr std::size_t mebibyte = 1024 * 1024;
   constexpr int default_mmap_max = 65536;
+  if (body_bytes <= mebibyte && safe_memory_budget(config) < 128 * mebibyte) {
+    mallopt(M_MMAP_THRESHOLD, mebibyte / 4);
+    return;
+  }
   const std::size_t kept = std::clamp(10 * body_bytes, 4 * mebibyte, 160 * mebibyte);
   mallopt(M_MMAP_THRESHOLD, 32 * mebibyte);
   mallopt(M_TRIM_THRESHOLD, static_cast<int>(kept + 16 * mebibyte));

@@ -79,6 +79,7 @@ void HealthMonitor::begin_round() {
   last_began_ = net::now();
   next_begins_ = {};
   schedule(health_interval);
+  if (latest_) memory_.note_replicas(latest_->map);
   memory_.tick(last_began_);
   const std::uint64_t number = ++last_round_;
   Round fresh{net::asio::steady_timer(next_round_.get_executor()), std::exchange(waiting_, {}),

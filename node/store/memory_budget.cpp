@@ -14,13 +14,6 @@
 namespace lockstep::node {
 namespace {
 
-std::uint64_t configured_budget(const Config& config, std::uint64_t safe) {
-  const std::uint64_t store = config.store_bytes;
-  if (store == 0) return safe;
-  const bool limits_messages = config.messages.on && config.messages.machine.keep_bytes != 0;
-  return std::max(store, limits_messages ? safe : std::min(safe, store + store / 4));
-}
-
 // The disk holds two snapshots and the log between them.
 std::uint64_t store_limit_of(const Config& config, std::uint64_t budget) {
   if (config.store_bytes != 0) return config.store_bytes;
@@ -42,8 +35,8 @@ MemoryBudget::MemoryBudget(const Config& config, StoreDriver& driver,
       messages_(services.find<MessagesService>()),
       is_closed_(std::move(is_closed)),
       log_(log),
-      safe_budget_(safe_memory_budget()),
-      budget_(configured_budget(config, safe_budget_)),
+      safe_budget_(safe_memory_budget(config)),
+      budget_(std::max(config.store_bytes, safe_budget_)),
       store_limit_(store_limit_of(config, budget_)) {
   for (const auto& [member, bytes] : read_peer_budgets(config.data, log))
     peers_[NodeId(member)].report.budget = bytes;
@@ -51,6 +44,27 @@ MemoryBudget::MemoryBudget(const Config& config, StoreDriver& driver,
   if (budget_ > safe_budget_)
     log_.warning("a full store may not fit into memory; lower limits.store_bytes, or add memory",
                  {{"safe_bytes", safe_budget_}});
+  check_retention(budget_);
+}
+
+// The shortest messages count six times as much for the budget as for messages.keep_bytes. With an
+// eighth of the budget as their limit, they therefore stay below the 80% of the health report.
+void MemoryBudget::check_retention(std::uint64_t budget) {
+  static_assert(message_overhead == 6 * lamport::Log::entry_bytes);
+  const std::uint64_t safe = budget / 8;
+  if (messages_ == nullptr || config_.messages.machine.keep_bytes <= safe) return;
+  if (std::exchange(has_warned_of_retention_, true)) return;
+  log_.warning(
+      "short messages can fill the memory budget before any is dropped; lower messages.keep_bytes, "
+      "or add memory",
+      {{"safe_bytes", safe}, {"budget_bytes", budget}});
+}
+
+void MemoryBudget::note_replicas(const groups::ShardMap& map) {
+  if (map.groups.empty()) return;
+  replica_hosts_.clear();
+  for (const auto& [id, group] : map.groups)
+    replica_hosts_.insert(group.members.begin(), group.members.end());
 }
 
 void MemoryBudget::tick(Instant now) {
@@ -63,6 +77,7 @@ void MemoryBudget::tick(Instant now) {
                         [&](const Member& member) { return member.id == peer.first; });
   });
   combine_peers(now);
+  check_retention(of_peers_.budget);
   shorten_log();
   const std::string warning = problem();
   if (!std::exchange(has_warned_, !warning.empty()) && has_warned_)
@@ -75,7 +90,7 @@ void MemoryBudget::shorten_log() {
   const raft::Raft& raft = driver_.raft();
   if (config_.kv.raft.snapshot_bytes == 0 || raft.writes_snapshot() || !driver_.has_room()) return;
   const std::uint64_t entries = raft.commit().value() - raft.snapshot_index().value();
-  if (entries * per_entry > std::max(budget_, safe_budget_) / 2) driver_.take_snapshot();
+  if (entries * per_entry > budget_ / 2) driver_.take_snapshot();
 }
 
 void MemoryBudget::hear(Instant now, NodeId from, const MemoryReport& report) {
@@ -90,11 +105,20 @@ void MemoryBudget::hear(Instant now, NodeId from, const MemoryReport& report) {
   write_peer_budgets(config_.data, smaller, log_);
 }
 
+// No quorum depends on such a member, so it fails alone if the data does not fit.
+bool MemoryBudget::only_learns(NodeId member) const {
+  const auto& learners = driver_.raft().configuration().learners;
+  return !replica_hosts_.contains(member) &&
+         std::any_of(learners.begin(), learners.end(),
+                     [&](const Seat& seat) { return seat.node == member; });
+}
+
 // The budget of a silent member still counts, because the member has to catch up when it returns.
 void MemoryBudget::combine_peers(Instant now) {
   of_peers_ = {.budget = budget_};
   smallest_ = config_.id;
   for (const auto& [id, peer] : peers_) {
+    if (only_learns(id)) continue;
     const MemoryReport& report = peer.report;
     if (report.budget < of_peers_.budget) {
       of_peers_.budget = report.budget;
@@ -188,10 +212,11 @@ std::string MemoryBudget::describe(const MemoryReport& usage, std::string_view s
                              : most == usage.messages ? "set or lower messages.keep_bytes"
                              : most == usage.guarded  ? "delete guarded values"
                                                       : "share fewer files";
+  const char* const remedy = budget_ > safe_budget_      ? "raise limits.store_bytes on"
+                             : config_.memory_bytes != 0 ? "raise limits.memory_bytes on"
+                                                         : "add memory to";
   return fmt::format("the memory budget is {} ({} of {} bytes); {}, or {} member {}", state,
-                     usage.used(), usage.budget, advice,
-                     config_.store_bytes != 0 ? "raise limits.store_bytes on" : "add memory to",
-                     smallest_.value());
+                     usage.used(), usage.budget, advice, remedy, smallest_.value());
 }
 
 std::string MemoryBudget::problem() const {
@@ -208,7 +233,7 @@ std::string MemoryBudget::problem() const {
 void MemoryBudget::add_metrics(Exposition& out) const {
   const MemoryReport own = own_report();
   out.metric("lockstep_memory_budget_bytes", "gauge",
-             "Limit for the data of all services: the smallest budget among the members.");
+             "Limit for the data of all services: the smallest budget among the voters.");
   out.value(static_cast<double>(of_peers_.budget));
   out.metric("lockstep_memory_used_bytes", "gauge", "Data that counts towards the memory budget.");
   out.value(static_cast<double>(own.keys), R"(kind="store")");

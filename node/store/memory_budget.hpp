@@ -3,14 +3,17 @@
 //
 // The member that takes a request applies the limit. The others must store whatever it accepts, so
 // members report their budgets and usage to each other, and the least favourable figures count.
+// Those of a learner count only while it holds a replica of a group.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
+#include "core/groups/shard_map.hpp"
 #include "node/services/registry.hpp"
 #include "node/store/guarded_size.hpp"
 
@@ -44,6 +47,8 @@ class MemoryBudget {
   void tick(Instant now);
   [[nodiscard]] MemoryReport own_report() const;
   void hear(Instant now, NodeId from, const MemoryReport& report);
+  // An empty map, which means that it is not known, changes nothing.
+  void note_replicas(const groups::ShardMap& map);
 
   // The size up to which keys and leases may grow now, for kv::Authorized::capacity.
   [[nodiscard]] std::uint64_t store_capacity() const;
@@ -62,6 +67,8 @@ class MemoryBudget {
     Instant heard;
   };
 
+  void check_retention(std::uint64_t budget);
+  [[nodiscard]] bool only_learns(NodeId member) const;
   void combine_peers(Instant now);
   void shorten_log();
   [[nodiscard]] bool is_sharded() const;
@@ -83,10 +90,11 @@ class MemoryBudget {
   GuardedSize guarded_;
   std::uint64_t files_ = 0;
   std::map<NodeId, Peer> peers_;
+  std::set<NodeId> replica_hosts_;
   MemoryReport of_peers_;  // the smallest budget, including this member's, and the largest figures
   NodeId smallest_;        // has that budget
   Instant next_tick_;
-  bool has_warned_ = false;
+  bool has_warned_ = false, has_warned_of_retention_ = false;
 };
 
 }  // namespace lockstep::node

@@ -17,10 +17,19 @@ constexpr const char* peer_budgets_file = "peer_budgets";
 
 // A start holds a snapshot twice, and the log after it can be twice as large as the snapshot.
 // The reserve is for the program, its threads' stacks and its buffers.
-std::uint64_t safe_memory_budget() {
+std::uint64_t safe_memory_budget(const Config& config) {
   constexpr std::uint64_t reserve = std::uint64_t{128} << 20;
-  const std::uint64_t memory = whole_memory();
+  static const std::uint64_t at_start = whole_memory();
+  const std::uint64_t memory =
+      std::min(at_start, config.memory_bytes != 0 ? config.memory_bytes : UINT64_MAX);
   return (memory - std::min(memory / 2, reserve)) / 5;
+}
+
+// A write is copied into the log, the buffer for the disk and the queue of each peer.
+std::size_t request_allowance(const Config& config) { return safe_memory_budget(config) / 8; }
+
+std::size_t response_allowance(const Config& config) {
+  return std::max(safe_memory_budget(config), std::uint64_t{32} << 20);
 }
 
 kv::Config fitted_to_memory(const Config& config, std::uint64_t replicas) {
@@ -29,7 +38,7 @@ kv::Config fitted_to_memory(const Config& config, std::uint64_t replicas) {
   const auto lower = [&](std::uint64_t& value, std::uint64_t usual, std::uint64_t room) {
     if (value == usual) value = std::min(value, std::max(room, 4 * largest_request));
   };
-  const std::uint64_t quarter = safe_memory_budget() / 4;
+  const std::uint64_t quarter = safe_memory_budget(config) / 4;
   const kv::Config usual;
   kv::Config fitted = config.kv;
   lower(fitted.raft.max_uncommitted_bytes, usual.raft.max_uncommitted_bytes, quarter / replicas);

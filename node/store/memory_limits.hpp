@@ -11,7 +11,12 @@
 namespace lockstep::node {
 
 // The most data on which this member can restart.
-[[nodiscard]] std::uint64_t safe_memory_budget();
+[[nodiscard]] std::uint64_t safe_memory_budget(const Config& config);
+
+// For the large requests that a port has not answered yet, and for the responses that its clients
+// have not read yet. Both come on top of the budget.
+[[nodiscard]] std::size_t request_allowance(const Config& config);
+[[nodiscard]] std::size_t response_allowance(const Config& config);
 
 // The settings for one of so many replicas. Defaults that do not fit into memory are lowered.
 [[nodiscard]] kv::Config fitted_to_memory(const Config& config, std::uint64_t replicas = 1);

@@ -4,6 +4,7 @@
 The checks under ulimit are a test of their own, because they need the real kernel.
 """
 
+import json
 import pathlib
 import re
 import resource
@@ -13,13 +14,14 @@ from concurrent.futures import ThreadPoolExecutor
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from messages_test import post, read, words  # noqa: E402
-from cluster import Cluster, until  # noqa: E402
+from cluster import SHARDS, TOKEN, Cluster, Ctl, free_ports, until  # noqa: E402
 from guests_test import Full  # noqa: E402
 from message_promises_test import await_final_order, complete, page  # noqa: E402
 from node_test import ask, check, report  # noqa: E402
 
 LARGE = "m" * 65_000
 MEMORY = 256 << 20
+SMALL = ["--limits.memory_bytes", "10000000"]  # for a budget of 1 MB
 SKIPPED = 77
 
 
@@ -60,7 +62,7 @@ def restart(cluster, node, *flags):
 def check_shared_budget(build, folder, mode, sharded):
     """Member 2 has the smallest budget, and member 1 takes all requests."""
     def flags(node):
-        return words(mode, *(["--limits.store_bytes", "800000"] if node == 2 else []))(node)
+        return words(mode, *(SMALL if node == 2 else []))(node)
 
     with Cluster(build / "lockstepd", folder, words=flags, sharded=sharded) as cluster:
         await_final_order(cluster)
@@ -86,8 +88,6 @@ def check_shared_budget(build, folder, mode, sharded):
         restart(cluster, 2, "--messages.keep_bytes", "100000")
         check(until(lambda: key(cluster, "PUT", "k", "v" * 600_000).status == 200), "retention makes room")
         check(until(lambda: health(cluster).get("healthy")), "the warning ends", health(cluster))
-        restart(cluster, 2)  # without retention, its budget is small again
-        check(until(lambda: metric(cluster, 1, "lockstep_memory_budget_bytes") == 1e6), "the small budget returns")
         cluster.kill(2)
         restart(cluster, 1)
         serves = until(lambda: key(cluster, "DELETE", "k").status == 200)
@@ -96,7 +96,7 @@ def check_shared_budget(build, folder, mode, sharded):
 
 
 def check_election_and_files(build, folder):
-    with Full(build / "lockstepd", build / "lockstepctl", folder, more=["--limits.store_bytes", "800000"]) as cluster:
+    with Full(build / "lockstepd", build / "lockstepctl", folder, more=SMALL) as cluster:
         def guarded(method, name, value=None):
             return ask(cluster.api[1], method, f"/v1/guarded/{name}?forward=1", value)
 
@@ -114,6 +114,55 @@ def check_election_and_files(build, folder):
         check(until(lambda: guarded("POST", 0, LARGE).status == 200), "a guarded value can be replaced")
         check(until(lambda: all(guarded("DELETE", n).status == 200 for n in range(13, count))), "and deleted")
         complete(cluster, 1, LARGE)
+
+
+def check_store_limit(build, folder):
+    flags = words("replicated", *SMALL, "--limits.store_bytes", "100000")
+    with Cluster(build / "lockstepd", folder, size=1, words=flags) as cluster:
+        await_final_order(cluster)
+        for _ in range(5):
+            complete(cluster, 1, LARGE)
+        statuses = [until(lambda: (one := key(cluster, "PUT", name, LARGE).status) in (200, 507) and one)
+                    for name in "ab"]
+        check(statuses == [200, 507], "limits.store_bytes limits the store, and nothing else", statuses)
+        restart(cluster, 1, "--limits.store_bytes", "3000000")
+        check(until(lambda: metric(cluster, 1, "lockstep_memory_budget_bytes") == 3e6), "a larger one is the budget")
+
+
+def check_small_learner(build, folder, sharded):
+    def flags(node):
+        return words("replicated", *(SMALL if node == 2 else []))(node)
+
+    with Cluster(build / "lockstepd", folder, size=1, words=flags, sharded=sharded) as cluster:
+        def ctl(*command):
+            return Ctl(build / "lockstepctl", [cluster.api[1]])(*command, "--token", TOKEN)
+
+        await_final_order(cluster)
+        for name in "ab":
+            check(until(lambda: key(cluster, "PUT", name, "v" * 700_000).status == 200), "a key is written")
+        cluster.join(ctl("members", "add", "--learner", cluster.place(2)))
+        # The voter has heard the learner's budget once it has stored it.
+        check(until((cluster.data(1) / "peer_budgets").exists), "the learner reports its budget", cluster.log(2))
+        check((key(cluster, "PUT", "c", "v").status, post(cluster, 1, "m").status) == (200, 200), "writes go on")
+        step = ("groups", "add", SHARDS.split(",")[0].partition("=")[2], 2) if sharded else (
+            "members", "promote", 2, "--even")
+        check(until(lambda: ctl(*step).code == 0), "it gets a vote", step)
+        check(until(lambda: metric(cluster, 1, "lockstep_memory_budget_bytes") == 1e6), "then its budget counts")
+
+
+def check_retention_above_budget(build, folder):
+    calendar = f"127.0.0.1:{free_ports(1)[0]}"
+    flags = words("replicated", *SMALL, "--messages.keep_bytes", "2000000", "--listen.agenda", calendar)
+    account = json.dumps({"name": "ana", "password": "a long one"})
+    with Cluster(build / "lockstepd", folder, size=1, words=flags, sharded=True) as cluster:
+        await_final_order(cluster)
+        check("lower messages.keep_bytes" in cluster.log(1), "the start warns", cluster.log(1))
+        admin = {"Authorization": f"Bearer {TOKEN}"}
+        check(until(lambda: ask(calendar, "POST", "/users", account, admin).status == 201), "a person enrols")
+        fill(lambda n: post(cluster, 1, LARGE, f"1.{n + 1}"), 20)
+        fill(lambda n: post(cluster, 1, "m", f"2.{n + 1}"), 200)
+        statuses = {ask(calendar, "POST", "/sessions", account).status for _ in range(12)}
+        check(statuses == {201}, "people can sign in although the budget is full", statuses)
 
 
 def limit_memory(cluster, kind):
@@ -141,13 +190,17 @@ def check_full_store(build, folder, kind, sharded):
 
 
 def check_concurrent_overwrites(build, folder, sharded):
-    cluster = Cluster(build / "lockstepd", folder, size=1, sharded=sharded, words=words("replicated"))
+    cluster = Cluster(build / "lockstepd", folder, sharded=sharded, words=words("replicated"))
     limit_memory(cluster, resource.RLIMIT_DATA)
-    value = "v" * 900_000
-    with cluster, ThreadPoolExecutor(8) as clients:
+    value = b"v" * 900_000
+    with cluster, ThreadPoolExecutor(256) as clients:
+        def overwrite(number):
+            return ask(cluster.api[number % 3 + 1], "PUT", f"/v1/kv/{number % count}?forward=1", value).status
+
         count = fill(lambda n: key(cluster, "PUT", n, value), 50)
-        statuses = list(clients.map(lambda n: key(cluster, "PUT", n % count, value).status, range(200)))
-        check(cluster.processes[1].poll() is None and 200 in statuses, "the log of overwrites fits", cluster.log(1))
+        check(200 in list(clients.map(overwrite, range(600))), "a full store takes overwrites from many clients")
+        for node, process in cluster.processes.items():
+            check(process.poll() is None, f"member {node} has room for the requests", cluster.log(node)[-600:])
 
 
 def check_recovery(build, folder, mode):
@@ -180,7 +233,8 @@ def check_recovery(build, folder, mode):
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
     checks = [(check_shared_budget, "replicated", False), (check_shared_budget, "multicast", True),
-              (check_election_and_files,)]
+              (check_election_and_files,), (check_store_limit,), (check_small_learner, False),
+              (check_small_learner, True), (check_retention_above_budget,)]
     if sys.argv[2:] == ["ulimit"]:
         if b"__sanitizer" in (build / "lockstepd").read_bytes():
             print("skipped: sanitizers need an unlimited address space")

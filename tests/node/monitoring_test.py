@@ -185,7 +185,7 @@ def check_room(program, folder):
         with fires(cluster.api, "StoreQuotaLowSpace", quiet=["ExcessiveStoreGrowth", "DiskLowSpace"]):
             put(place, "second", b"x" * 950_000)
             put(place, "third", b"x" * 950_000)
-    flags = ("--limits.store_bytes", 400_000, "--messages.mode", "replicated")
+    flags = ("--limits.memory_bytes", 5_000_000, "--limits.store_bytes", 400_000, "--messages.mode", "replicated")
     with alone(program, folder / "messages", *flags) as cluster:
         with fires(cluster.api, "MemoryBudgetLow", quiet=["StoreQuotaLowSpace"]):
             until(lambda: ask(cluster.api[1], "POST", "/v1/messages", b"x" * 60_000).status == 507)

@@ -75,8 +75,9 @@ void run_jobs(std::size_t count, std::size_t at_a_time, Fail fail, Job job,
   jobs->go_on();
 }
 
-void Cluster::ask(kv::Action action, Fail fail, std::function<void(kv::Result&&)> then) {
-  act_(std::move(action),
+void Cluster::ask(kv::Action action, Fail fail, std::function<void(kv::Result&&)> then,
+                  bool is_exempt) {
+  act_(std::move(action), is_exempt,
        [no = std::move(fail), next = std::move(then)](std::optional<kv::Result>&& result) {
          attempt(no, [&] {
            if (!result) throw unavailable();
@@ -112,25 +113,28 @@ void Cluster::submit(Command command, int tries_left, Fail fail,
     return fail({409, "upgrade_needed",
                  "this needs a cluster at feature level 5; upgrade all members, then run "
                  "lockstepctl upgrade --finish"});
-  run(procedure_of(command), std::move(fail), std::move(then));
+  // People have to sign in to read or delete, and each has only a few sessions.
+  const bool is_exempt = std::holds_alternative<SignIn>(command.wish);
+  run(procedure_of(command), is_exempt, std::move(fail), std::move(then));
 }
 
-void Cluster::run(kv::Procedure procedure, Fail fail, std::function<void(const Done&)> then) {
+void Cluster::run(kv::Procedure procedure, bool is_exempt, Fail fail,
+                  std::function<void(const Done&)> then) {
   if (procedure.command.size() > kv::largest_command)
     return fail(api_error_of({Why::too_many, "an event has 256 KiB at most"}));
   kv::Action action = procedure;
-  ask(std::move(action), fail,
-      [this, fail, asked = std::move(procedure),
-       next = std::move(then)](kv::Result&& result) mutable {
-        const std::optional<Outcome> outcome = outcome_in(std::get<kv::Committed>(result));
-        if (!outcome) throw unavailable();
-        if (const auto* done = std::get_if<Done>(&*outcome)) return next(*done);
-        if (const auto* refusal = std::get_if<Refusal>(&*outcome)) throw api_error_of(*refusal);
-        if (!widen(asked, std::get<Needs>(*outcome)))
-          throw api_error_of(
-              {Why::too_many, "that concerns too many people and weeks; change fewer at a time"});
-        run(std::move(asked), fail, std::move(next));
-      });
+  auto finish = [this, is_exempt, fail, asked = std::move(procedure),
+                 next = std::move(then)](kv::Result&& result) mutable {
+    const std::optional<Outcome> outcome = outcome_in(std::get<kv::Committed>(result));
+    if (!outcome) throw unavailable();
+    if (const auto* done = std::get_if<Done>(&*outcome)) return next(*done);
+    if (const auto* refusal = std::get_if<Refusal>(&*outcome)) throw api_error_of(*refusal);
+    if (!widen(asked, std::get<Needs>(*outcome)))
+      throw api_error_of(
+          {Why::too_many, "that concerns too many people and weeks; change fewer at a time"});
+    run(std::move(asked), is_exempt, fail, std::move(next));
+  };
+  ask(std::move(action), fail, std::move(finish), is_exempt);
 }
 
 void Cluster::read(const std::string& key, Fail fail, std::function<void(Value&&)> then) {

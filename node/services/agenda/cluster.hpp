@@ -33,8 +33,9 @@ void run_jobs(std::size_t count, std::size_t at_a_time, Fail fail, Job job,
 
 class Cluster {
  public:
-  // Nothing: there was no answer.
-  using Act = std::function<void(kv::Action, std::function<void(std::optional<kv::Result>&&)>)>;
+  // Nothing: there was no answer. `is_exempt`: a full store takes the write too.
+  using Act = std::function<void(kv::Action, bool is_exempt,
+                                 std::function<void(std::optional<kv::Result>&&)>)>;
   using IsExtended = std::function<std::optional<bool>()>;  // as Reach::is_extended
   using Value = std::optional<std::string>;
   using Items = std::vector<kv::Item>;
@@ -64,8 +65,10 @@ class Cluster {
   void submit(Command command, int tries_left, Fail fail, std::function<void(const Done&)> then);
   void ask_for_page(const std::shared_ptr<Listing>& listing, std::string after);
   void take_page(const std::shared_ptr<Listing>& listing, kv::Page page);
-  void ask(kv::Action action, Fail fail, std::function<void(kv::Result&&)> then);
-  void run(kv::Procedure procedure, Fail fail, std::function<void(const Done&)> then);
+  void ask(kv::Action action, Fail fail, std::function<void(kv::Result&&)> then,
+           bool is_exempt = false);
+  void run(kv::Procedure procedure, bool is_exempt, Fail fail,
+           std::function<void(const Done&)> then);
 
   net::asio::io_context& io_;
   Act act_;

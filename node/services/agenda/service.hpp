@@ -17,8 +17,9 @@ struct House;
 
 // What it needs of its node. What calls back does so once, perhaps at once.
 struct Reach {
-  // Nothing: there was no answer.
-  std::function<void(kv::Action, std::function<void(std::optional<kv::Result>&&)>)> act;
+  // Nothing: there was no answer. `is_exempt`: a full store takes the write too.
+  std::function<void(kv::Action, bool is_exempt, std::function<void(std::optional<kv::Result>&&)>)>
+      act;
   std::function<void(const net::HttpRequest&, std::function<void(bool)>)> is_admin;
   // Answers as the node's API does for that path, and asks for no token.
   std::function<void(const std::string&, net::HttpAnswer)> show;
