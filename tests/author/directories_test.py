@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Generic nodes with an empty, foreign or outdated data directory, or with another member list."""
 
+import itertools
 import re
 import shutil
 import subprocess
@@ -15,7 +16,7 @@ from ssh_hosts import wait_until
 sys.path.insert(0, str(ROOT / "tests/node"))
 from released_programs import can_run  # noqa: E402
 
-RELEASED = ROOT.parent / "shared/released/44b99f1/programs.tar.xz"
+RELEASED = ROOT.parent / "shared/released"
 
 
 class Directories(Served):
@@ -169,7 +170,7 @@ class Directories(Served):
         self.down(1, 2)
         self.move("volume", "data2")
         self.up(1, 2)
-        self.await_log(2, "a different data directory")
+        self.await_excluded(2, "a different data directory")
         self.assertFalse(self.is_connected(1, 2))
 
     def test_a_protocol_without_records(self):
@@ -210,9 +211,13 @@ class Directories(Served):
             self.check_refused(73, f"{name}: the file is damaged")
 
     def test_empty_values(self):
-        for flag in ("http-token-file", "https-certificate", "https-key", "tls-certificate", "tls-key", "tls-authority",
-                     "http-members"):
-            self.check_refused(64, f"--{flag}", "--http", self.http[0], f"--{flag}", "", stdin=subprocess.DEVNULL)
+        flags = ("--http-token-file", "--https-certificate", "--https-key", "--tls-certificate", "--tls-key",
+                 "--tls-authority", "--http-members")
+        node = self.launch(*(word for flag in flags for word in (flag, "")), stdin=subprocess.DEVNULL)
+        log = "".join(itertools.takewhile(lambda line: "info: started" not in line, node.stderr))
+        self.assertCountEqual(re.findall(r"warning: (\S+) is empty", log), flags)
+        self.assertIsNone(node.poll())
+        self.check_refused(64, "give all three", "--tls-certificate", "", "--tls-key=k", "--tls-authority=a")
 
     def test_empty_values_that_mean_the_default(self):
         self.assertIsNone(self.start("--journal", "", "--cluster", "", "--secret-key", "", "--public-keys", "").poll())
@@ -230,12 +235,32 @@ class Directories(Served):
         self.up(2, flags=flags)
         self.await_connected(1, 2, 3)
 
-    def test_a_rolling_upgrade_and_a_rollback(self):
-        if not RELEASED.exists() or not can_run():
-            self.skipTest(f"it needs the programs in {RELEASED}")
-        with tarfile.open(RELEASED) as archive:
+    def programs_of(self, release):
+        """Within the result, nodes start with the released program."""
+        file = RELEASED / release / "programs.tar.xz"
+        if not file.exists() or not can_run():
+            self.skipTest(f"it needs the programs in {file}")
+        with tarfile.open(file) as archive:
             archive.extractall(self.folder / "released")
-        released = mock.patch("served.PROGRAMS", next(self.folder.rglob("lockstep-serve")).parent)
+        return mock.patch("served.PROGRAMS", next(self.folder.rglob("lockstep-serve")).parent)
+
+    def test_an_earlier_version_ignores_the_list_of_retired_directories(self):
+        released = self.programs_of("111e662")
+        self.declare_wipes()
+        self.create(1, 2)
+        self.down(2)
+        self.move("data2", "lost")
+        self.create(2)
+        self.await_connected(1, 2)
+        with released:
+            self.up(3)
+        self.await_connected(1, 2, 3)
+
+    def test_an_upgrade_from_a_version_with_identities(self):
+        self.test_a_rolling_upgrade_and_a_rollback("111e662")
+
+    def test_a_rolling_upgrade_and_a_rollback(self, release="44b99f1"):
+        released = self.programs_of(release)
         with released:
             self.create(1, 2, 3)
         for number in (1, 2, 3):

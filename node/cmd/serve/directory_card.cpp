@@ -30,13 +30,21 @@ bool is_of_another_cluster(const DirectoryCard& judge, const DirectoryCard& subj
 
 }  // namespace
 
-std::string encoded_card(DirectoryCard card) {
+std::string encoded_card(DirectoryCard card, const std::vector<FolderId>& retired) {
   constexpr std::size_t largest_card = 500;  // see net::Introductions
+  for (const FolderId directory : retired) card.known.push_back({directory, 0, {}});
   for (;; card.known.pop_back()) {
     std::string bytes;
     wire::encode(card, bytes);
     if (bytes.size() <= largest_card || card.known.empty()) return bytes;
   }
+}
+
+std::vector<FolderId> take_retired(DirectoryCard& card, std::uint32_t nodes) {
+  std::vector<FolderId> retired;
+  for (; card.known.size() > nodes; card.known.pop_back())
+    retired.push_back(card.known.back().folder);
+  return retired;
 }
 
 std::string objection_of(const DirectoryCard& judge, const DirectoryCard& subject,

@@ -28,7 +28,11 @@ struct DirectoryCard {
                   known);
 };
 
-[[nodiscard]] std::string encoded_card(DirectoryCard card);
+// The directories that the node has retired follow the last node in `known`, where earlier versions
+// ignore them. They are left out, from the last one on, if the handshake has no room.
+[[nodiscard]] std::string encoded_card(DirectoryCard card, const std::vector<FolderId>& retired);
+// Removes those directories from a decoded card.
+[[nodiscard]] std::vector<FolderId> take_retired(DirectoryCard& card, std::uint32_t nodes);
 
 // Why `judge` does not accept the directory of `subject`, or an empty string.
 [[nodiscard]] std::string objection_of(const DirectoryCard& judge, const DirectoryCard& subject,

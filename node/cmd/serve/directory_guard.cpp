@@ -57,6 +57,17 @@ DirectoryCard DirectoryGuard::own_card() const {
   return card;
 }
 
+// A node cannot tell by itself that its directory is retired.
+std::string DirectoryGuard::introduction() const {
+  constexpr std::size_t most_retired = 64;  // more do not fit
+  std::vector<FolderId> retired(returned_.begin(), returned_.end());
+  for (const std::uint64_t id : members_.retired()) {
+    if (retired.size() < most_retired && !returned_.contains(FolderId(id)))
+      retired.emplace_back(id);
+  }
+  return encoded_card(own_card(), retired);
+}
+
 std::string DirectoryGuard::judge(NodeId peer, const std::string& introduction) {
   const auto other_members = [&] {
     return fmt::format(
@@ -69,11 +80,14 @@ std::string DirectoryGuard::judge(NodeId peer, const std::string& introduction) 
     if (exclusion_.empty()) note_older_version();
     return exclusion_;
   }
-  const auto card = wire::decode<DirectoryCard>(introduction);
+  auto card = wire::decode<DirectoryCard>(introduction);
   if (!card || card->member != peer || card->start.folder == FolderId())
     return "it does not describe itself as a generic node; check the addresses in --members";
   const DirectoryCard own = own_card();
-  const std::string ours = objection_to(*card), theirs = objection_of(*card, own, tolerates_wipes_);
+  const bool is_retired = std::ranges::count(take_retired(*card, nodes_), own.start.folder) > 0;
+  if (members_.is_retired(card->start.folder.value())) returned_.insert(card->start.folder);
+  const std::string ours = objection_to(*card);
+  const std::string theirs = objection_of(*card, own, tolerates_wipes_ && !is_retired);
   set_objection(peer, {theirs, !ours.empty() || !card->replaces.empty()});
   if (card->layout != own.layout) return other_members();
   for (const std::string& reason : {exclusion_, ours, theirs}) {

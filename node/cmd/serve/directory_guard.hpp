@@ -5,6 +5,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,7 +21,7 @@ class DirectoryGuard {
   DirectoryGuard(const sim::Scenario& scenario, NodeId self, const std::string& directory,
                  const RecordStore& records, std::vector<FolderId> replaces, net::Log& log);
 
-  [[nodiscard]] std::string introduction() const { return encoded_card(own_card()); }
+  [[nodiscard]] std::string introduction() const;
   // Why the peer is refused, or an empty string. An accepted peer is on disk when this returns.
   // The introduction of an older version is empty. Throws net::StorageFailed.
   [[nodiscard]] std::string judge(NodeId peer, const std::string& introduction);
@@ -49,6 +50,7 @@ class DirectoryGuard {
   MembersFile members_;
   node::Identity identity_;
   std::map<NodeId, Objection> objections_;  // to this node, by each peer's latest card
+  std::set<FolderId> returned_;             // retired directories that have connected
   std::string exclusion_;
 };
 

@@ -7,6 +7,7 @@
 #include "net/address.hpp"
 #include "net/true_random.hpp"
 #include "node/auth/bearer.hpp"
+#include "node/system/free_memory.hpp"
 #include "sim/base/json_tree.hpp"
 #include "sim/scenario/formats.hpp"
 
@@ -33,6 +34,9 @@ net::HttpOptions server_options(const HttpSettings& settings, std::size_t reques
   options.port = settings.listen.port;
   options.body_bytes = request_bytes;
   options.connections = most_http_connections;
+  // A request is copied several times on its way to the protocol, its log and its peers.
+  options.in_flight_bytes = node::whole_memory() / 40;
+  options.waiting_time = settings.timeout;
   options.tls = settings.tls;
   options.makes_room = [needs_token = !settings.token.empty()] { return needs_token; };
   return options;

@@ -21,6 +21,7 @@ class MembersFile {
   [[nodiscard]] const std::string& layout() const { return layout_; }
   // A retired directory of a peer has a successor, and must not come back.
   [[nodiscard]] bool is_retired(std::uint64_t id) const { return retired_.contains(id); }
+  [[nodiscard]] const std::set<std::uint64_t>& retired() const { return retired_; }
   void retire(std::uint64_t id);
 
  private:

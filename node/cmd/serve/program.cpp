@@ -53,7 +53,6 @@ real::Address read_address(const std::string& text) {
 }
 
 real::Connect read_members(const std::string& text) {
-  if (text.empty()) throw BadValue("expected HOST:PORT of every node, separated by commas");
   real::Connect all;
   std::istringstream list(text);
   for (std::string member; std::getline(list, member, ',');) {
@@ -65,7 +64,6 @@ real::Connect read_members(const std::string& text) {
   return all;
 }
 
-// An unset variable in a script must not silently switch a protection off.
 command_line::Value not_empty(std::string& to) {
   return command_line::read_by([&to](const std::string& text) {
     if (text.empty()) throw BadValue("expected a value that is not empty");
@@ -95,8 +93,19 @@ struct Flags {
   std::string token_file;
   net::ServerCertificate https;
   bool requires_data = false;
-  bool needs_http = false;  // one of the port's flags was given
+  bool needs_http = false;         // one of the port's flags was given
+  std::vector<std::string> empty;  // flags whose empty value leaves a feature off
 };
+
+// An unset variable in a script must not silently switch a protection off.
+void add_file_flag(command_line::Word& word, Flags& flags, const std::string& name, std::string& to,
+                   const char* help) {
+  word.flag(name + " FILE", command_line::read_by([&flags, &to, name](const std::string& text) {
+              if (text.empty()) flags.empty.push_back(name);
+              to = text;
+            }),
+            help);
+}
 
 Duration read_timeout(const std::string& text) {
   const auto timeout = parse_duration(text);
@@ -208,6 +217,8 @@ int serve(const Flags& flags) {
   if (settings.listen.host.empty()) settings.listen = members[flags.id - 1];
   settings.journal_setup = real::setup_for(scenario, settings.node);
   StderrLog log(net::Level::info);
+  for (const std::string& name : flags.empty)
+    log.warning(name + " is empty, and therefore has no effect; give it a value, or omit it");
   ClientOptions clients = flags.clients;
   clients.http = read_http(flags, scenario.nodes, log);
   if (flags.requires_data && !has_log(settings.data)) {
@@ -240,19 +251,21 @@ void add_client_flags(command_line::Word& word, Flags& flags) {
             "serve requests, health and metrics at HOST:PORT, or at a PORT of 127.0.0.1 (default: "
             "this node's entry in --http-members, or no HTTP)");
   word.flag("--http-members LIST", read_by([&flags](const std::string& text) {
+              if (text.empty()) flags.empty.emplace_back("--http-members");
               flags.http.members = read_members(text).members;
             }),
             "HTTP address of every node in order, for redirects to the leader");
-  word.flag("--http-token-file FILE", not_empty(flags.token_file),
-            "token that HTTP clients must send; required unless the address is a loopback address");
+  add_file_flag(
+      word, flags, "--http-token-file", flags.token_file,
+      "token that HTTP clients must send; required unless the address is a loopback address");
   word.flag("--http-timeout DURATION", read_by([&flags](const std::string& text) {
               flags.http.timeout = read_timeout(text);
               flags.needs_http = true;
             }),
             "how long an HTTP request waits for its reply (default: 10 s)");
-  word.flag("--https-certificate FILE", not_empty(flags.https.certificate),
-            "certificate of the HTTP port");
-  word.flag("--https-key FILE", not_empty(flags.https.key), "private key of that certificate");
+  add_file_flag(word, flags, "--https-certificate", flags.https.certificate,
+                "certificate of the HTTP port");
+  add_file_flag(word, flags, "--https-key", flags.https.key, "private key of that certificate");
 }
 
 int read_command_line(int argc, char** argv) {
@@ -290,11 +303,11 @@ int read_command_line(int argc, char** argv) {
   word.flag("--secret-key FILE", flags.secret_key,
             "this node's Ed25519 key, for a Byzantine protocol; a journal includes it");
   word.flag("--public-keys DIR", flags.public_keys, "directory with the public keys of all nodes");
-  word.flag("--tls-certificate FILE", not_empty(flags.tls.certificate),
-            "certificate with the name node-<id>");
-  word.flag("--tls-key FILE", not_empty(flags.tls.key), "private key of that certificate");
-  word.flag("--tls-authority FILE", not_empty(flags.tls.authority),
-            "authority that signed all certificates");
+  add_file_flag(word, flags, "--tls-certificate", flags.tls.certificate,
+                "certificate with the name node-<id>");
+  add_file_flag(word, flags, "--tls-key", flags.tls.key, "private key of that certificate");
+  add_file_flag(word, flags, "--tls-authority", flags.tls.authority,
+                "authority that signed all certificates");
   add_client_flags(word, flags);
   word.runs([&] { return serve(flags); });
   return command_line::start(word, argc, argv);
