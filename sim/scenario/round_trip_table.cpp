@@ -101,6 +101,8 @@ class RoundTripTable {
     if (skips_zeros_) regions.note += " (without the zeros, which count as failed measurements)";
     if (assumes_unit_)
       regions.note += " in ms, because it names no unit; set network.regions_unit to confirm that";
+    if (!rival_.empty())
+      regions.note += "; if you meant " + in_quotes(rival_) + ", put that column first";
     return regions;
   }
 
@@ -313,7 +315,18 @@ class RoundTripTable {
     return times.size() == 1 ? std::optional(times.front()) : std::nullopt;
   }
 
-  [[nodiscard]] std::size_t value_column(std::size_t from, std::size_t to) const {
+  // Beside "time_ms", a bare "ping" may number the measurements.
+  [[nodiscard]] bool may_be_counter(std::size_t column) const {
+    const std::vector<std::string>& head = rows_.front().cells;
+    const auto is_other_time = [](const std::string& heading) {
+      return unit_in_heading(heading) != 0 && !names_another_quantity(heading);
+    };
+    return heading_words(head[column]) == std::vector<std::string>{"ping"} &&
+           std::ranges::any_of(head, is_other_time) &&
+           count_cells(column, [](const std::string& cell) { return cell == "1"; }) > 0;
+  }
+
+  std::size_t value_column(std::size_t from, std::size_t to) {
     const TableRow& head = rows_.front();
     std::multimap<int, std::size_t, std::greater<>> ranked;
     for (std::size_t column = first_; column < head.cells.size(); ++column) {
@@ -328,15 +341,12 @@ class RoundTripTable {
       if (const auto only = only_column_of_times(from, to)) return *only;
     }
     if (rank == 0 && !source_column()) refuse_form();
-    // Beside "time_ms", a bare "ping" may be a counter.
-    const bool may_count =
-        heading_words(head.cells[best]) == std::vector<std::string>{"ping"} &&
-        std::ranges::any_of(head.cells, [](auto& cell) { return unit_in_heading(cell) != 0; });
-    if (ranked.count(rank) > 1 || may_count) {
+    if (rank == 0 || may_be_counter(best)) {
       refuse({&head, best},
              "cannot tell which column has the round trips; name that column avg_rtt with its "
              "unit, as in avg_rtt_ms, or remove the others");
     }
+    if (ranked.count(rank) > 1) rival_ = head.cells[std::next(ranked.begin())->second];
     return best;
   }
 
@@ -457,6 +467,7 @@ class RoundTripTable {
   std::vector<TableRow> rows_;
   std::string heading_;    // the titles and the heading of the values, which may name a unit
   std::string column_;     // the heading of the values in a list of pairs
+  std::string rival_;      // the heading of a later column that would do as well
   std::size_t first_ = 0;  // the first column that is not empty
   std::vector<std::string> names_;
   std::map<std::string, std::size_t> numbers_;                              // the places in names_
