@@ -91,6 +91,11 @@ class Search(Project):
         self.assertIn("index below", self.lockstep("twins", *large, "--print", str(15 ** 30), code=64))
         self.assertIn("sweep.twins.sample", self.lockstep("sweep", *large, code=65))
 
+    def test_byzzfuzz_warns_of_partitions_that_the_protocol_does_not_declare(self) -> None:
+        self.plant("Fuzzing(", 'Fuzzing(faults=["traitor", "twins", "delay"], ')
+        self.assertIn("does not declare that it tolerates 'partition'",
+                      self.lockstep("fuzz", "signed_echo.py", "--byzzfuzz", "1,1,4", "--seeds", "1..3"))
+
     def test_mistakes_are_explained(self) -> None:
         self.assertIn("at most R", self.lockstep("fuzz", "signed_echo.py", "--byzzfuzz", "3,0,2", code=64))
         self.assertIn("no Byzantine declaration", self.lockstep("fuzz", "raft", "--byzzfuzz", "1,0,2", code=64))

@@ -47,6 +47,8 @@ namespace lockstep::sim {
 namespace fs = std::filesystem;
 namespace {
 
+constexpr RemarkKind undeclared_round_fault{"undeclared_round_fault"};
+
 // "A..B", "A.." or "A".
 void read_seeds(const std::string& text, CampaignPlan& plan) {
   const auto refuse = [&]() {
@@ -90,17 +92,19 @@ ByzzFuzz read_byzzfuzz(const std::string& text, const ProtocolFormat& format) {
   return bounds;
 }
 
-void require_room_for_rounds(const CampaignPlan& plan) {
+void require_room_for_rounds(CampaignPlan& plan) {
   const FaultModel model = fault_model_of(plan);
   Json round = Json::object();
   if (plan.byzzfuzz->changed > 0) round["changes"] = true;
   if (plan.byzzfuzz->partitioned > 0) round["partition"] = true;
   const std::string objection = model.objection_to_rounds({{"rounds", Json::array({round})}});
   if (!objection.empty() && !model.is_narrowed()) {
-    throw BadUsage("--byzzfuzz: " + plan.protocol + " does not declare that it tolerates " +
-                   in_quotes(objection) + "; add the fault to its fuzzer settings, or use D = 0");
-  }
-  if (!objection.empty()) {
+    plan.remarks.add(undeclared_round_fault,
+                     fmt::format("--byzzfuzz asks for partitions, but {} does not declare that it "
+                                 "tolerates {}, so a finding may be no bug; add the fault to its "
+                                 "fuzzer settings, or use D = 0",
+                                 plan.protocol, in_quotes(objection)));
+  } else if (!objection.empty()) {
     throw BadUsage("--byzzfuzz: the key 'fuzz' does not allow " + in_quotes(objection) +
                    "; change the key, or omit the flag");
   }
