@@ -1,5 +1,6 @@
 """A command that cannot work for a protocol says so before it runs anything: refusals_test.py PROGRAM"""
 
+import csv
 import unittest
 
 from project import ROOT, Project
@@ -25,10 +26,10 @@ class Refusals(Project):
 
     @metric
     def {name}(cluster):
-        return 1""")
-            self.assertIn(f"the metric '{name}' of p.py", self.lockstep("sweep", "s.json", code=65))
-        self.scenario(sweep={"duration": ["1 s"]})
-        self.lockstep("sweep", "s.json")
+        return 7""")
+            self.assertIn(f"'{name}' is in the column 'metric_{name}'", self.lockstep("sweep", "s.json", "--out", name))
+            header, row = csv.reader(next((self.folder / name).rglob("runs.csv")).read_text().splitlines())
+            self.assertEqual((header.count(name), row[header.index(f"metric_{name}")]), (1, "7"))
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@
 
 #include "sim/program/results/samples.hpp"
 #include "sim/program/results/sweep/rows.hpp"
+#include "sim/program/results/tables/csv_text.hpp"
 #include "sim/program/sweep/measured.hpp"
 #include "sim/program/sweep/twins_runs.hpp"
 #include "sim/program/sweep/verdict.hpp"
@@ -42,6 +43,26 @@ void fit_columns(const SweepWork& work, Outcome& outcome) {
   }
 }
 
+constexpr RemarkKind renamed_metric{"renamed_metric", Severity::note};
+
+// A metric may have the name of an axis or of a fixed column, which keeps that name.
+void rename_clashing_metrics(const SweepWork& work, Outcome& outcome, Remarks& remarks) {
+  const auto taken = csv_fields(csv_lines(runs_header(work.scenario, {})).front());
+  for (auto& [name, value] : outcome.figures) {
+    std::string column = name;
+    while (std::ranges::count(taken, column) > 0 || (column != name && outcome.find_figure(column)))
+      column.insert(0, "metric_");
+    if (column == name) continue;
+    remarks.add(renamed_metric,
+                fmt::format("the metric '{}' is in the column '{}' of runs.csv, because another "
+                            "column has its name",
+                            name, column),
+                name);
+    std::ranges::replace(outcome.lower_bounds, name, column);
+    name = column;
+  }
+}
+
 // How many rows of samples.csv a run should take; 0: none. The file stays small, because a large
 // sweep keeps only the first repetitions of each point.
 std::size_t sample_quota(const SweepWork& work, std::uint64_t number) {
@@ -58,6 +79,7 @@ std::string answer_of_run(const SweepWork& work, std::uint64_t number, Outcome o
   const SweepRun run = place_of_run(work, number);
   if (!samples.empty()) checks.samples[number] = std::move(samples);
   fit_columns(work, outcome);
+  rename_clashing_metrics(work, outcome, checks.of_runs);
   add_evidence_columns(work, outcome);
   return runs_header(work.scenario, outcome) +
          runs_row(work.scenario, run, work.points[run.point], outcome) + checks.line();

@@ -8,9 +8,6 @@
 
 #include "core/base/digest.hpp"
 #include "sim/program/results/sweep/rows.hpp"
-#include "sim/program/results/tables/csv_text.hpp"
-#include "sim/scenario/document.hpp"
-#include "sim/scenario/formats.hpp"
 #include "sim/world/outcome.hpp"
 
 namespace lockstep::sim {
@@ -28,23 +25,6 @@ void fold_regions(Digest& digest, const std::vector<Scenario>& at_point) {
       fold(digest, regions->names);
       fold(digest, regions->one_way);
       fold(digest, regions->placement);
-    }
-  }
-}
-
-// A single run may have a metric of any of these names, because it writes no runs.csv.
-void require_distinct_columns(const Scenario& scenario, const std::vector<Scenario>& at_point) {
-  std::string columns = "," + runs_header(scenario, {});
-  columns.back() = ',';
-  for (const Scenario& point : at_point) {
-    if (point.format == nullptr) continue;
-    for (const FigureSpec& figure : point.format->figures) {
-      const std::string name(figure.name);
-      if (columns.find("," + csv_field(name) + ",") == std::string::npos) continue;
-      throw ScenarioError(scenario.file, {}, "sweep",
-                          fmt::format("the metric '{}' of {} has the name of another column of "
-                                      "runs.csv; rename the metric or the axis",
-                                      name, point.protocol));
     }
   }
 }
@@ -72,7 +52,6 @@ T member(const PlanJson& plan, const char* key) {
 SweepPlan plan_of(const Scenario& scenario, const std::vector<Scenario>& at_point,
                   PlanJson manifest, const std::string& build, std::string directory,
                   std::uint64_t shards) {
-  require_distinct_columns(scenario, at_point);
   SweepPlan plan;
   plan.runs = sweep_size(scenario);
   plan.shards = std::clamp<std::uint64_t>(shards == 0 ? most_shards_by_itself : shards, 1,
