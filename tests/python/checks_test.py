@@ -105,6 +105,17 @@ def rule(cluster):
                                                for number, body in enumerate(bodies)) + "def later(c): require(c)")
         self.assertEqual(set(self.violated()), {f"rule{number}" for number in range(len(bodies))})
 
+    def test_a_check_may_leave_its_assertions_to_a_property(self):
+        node = "class Node(Machine):\n  @property\n  def checked(self): assert self.id {}\n"
+        for body in ("for n in c: n.checked", "[n.checked for n in c if n.id > 0]", "ok = [n.checked == 1 for n in c]"):
+            check = f"@invariant\ndef rule(c):\n  {body}\n"
+            self.protocol(check + node.format("< 0"))
+            self.assertEqual(set(self.violated()), {"rule"}, body)
+            self.protocol(node.format("> 0") + check)
+            self.assertIn("an assertion in the property 'checked'", self.simulate(), body)
+        self.protocol(node.format("> 0") + "@invariant\ndef rule(c):\n  for n in c: n.id")
+        self.assertIn("ignores the result of 'n.id'", self.simulate(code=65))
+
     def test_checks_that_cannot_run_are_refused(self):
         for source, error in (("@invariant\ndef f(cluster): yield False", "would never run"),
                               ("@invariant\ndef f(cluster):\n  len(cluster) == 0", "ignores the result of 'len("),

@@ -78,11 +78,11 @@ def monitor(kind: _C) -> _C:
     if not isinstance(kind, type) or not callable(observe := getattr(kind, "observe", None)):
         raise TypeError("write @monitor directly above a class that has the method observe(self, step)")
     require_plain_function(observe, "method")
-    require_used_condition(observe, "method")
+    warning = require_used_condition(observe, "method")
 
     def create(cluster: object) -> Any:
         return kind()
     create.__name__ = create.__qualname__ = snake_case(kind.__name__)
     create.__doc__ = kind.__doc__
-    mark(create, "monitor")
+    mark(create, "monitor", warning)
     return kind

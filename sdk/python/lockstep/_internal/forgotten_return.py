@@ -4,6 +4,10 @@ import ast
 import builtins
 import functools
 import inspect
+import linecache
+import os
+import re
+import sys
 import textwrap
 import types
 from collections.abc import Iterator
@@ -15,6 +19,7 @@ _SET_TESTS = ("isdisjoint", "issubset", "issuperset")
 _PURE_METHODS = (*_SET_TESTS, "count", "items", "keys", "values")
 _EFFECTS = (ast.Assert, ast.Raise, ast.Global, ast.Nonlocal, ast.Delete, ast.AugAssign, ast.NamedExpr, ast.With,
             ast.Import, ast.ImportFrom, ast.Yield, ast.YieldFrom)
+_PROPERTY = re.compile(r"@[\w.]*property\b.*\n(?:\s*[@#].*\n)*\s*def (\w+)|(\w+)\s*=\s*[\w.]*property\(")
 
 
 # A campaign may load the protocol for each run. Equal code objects share an entry.
@@ -113,6 +118,16 @@ class _Function:
                 return False
         return True
 
+    def attributes(self) -> set[str]:
+        """The names of the attributes that it and its helpers use."""
+        names = set()
+        for node in (node for part in self.definition.body for node in ast.walk(part)):
+            if isinstance(node, ast.Attribute):
+                names.add(node.attr)
+            elif isinstance(node, ast.Name) and (helper := self.helper(node.id)):
+                names |= helper.attributes()
+        return names
+
     def dropped_condition(self) -> str:
         nodes = list(ast.walk(self.definition))
         has_verdict = any(isinstance(node, (ast.Assert, ast.Raise, ast.Return)) for node in nodes)
@@ -126,13 +141,27 @@ class _Function:
         return ""
 
 
-def require_used_condition(function: Any, role: str) -> None:
+def _own_properties(file: str) -> set[str]:
+    """Searches the source of the user's modules, because a class may be defined below the check."""
+    folder = os.path.dirname(os.path.abspath(file)) + os.sep
+    files = {getattr(module, "__file__", None) or "" for name, module in list(sys.modules.items())
+             if name.partition(".")[0] != "lockstep"}
+    own = {file, *(one for one in files if one.endswith(".py") and os.path.abspath(one).startswith(folder))}
+    return {match[1] or match[2] for one in own for match in _PROPERTY.finditer("".join(linecache.getlines(one)))}
+
+
+def require_used_condition(function: Any, role: str) -> str:
+    """Raises TypeError if the check always holds. Returns a warning if it may do so, or else an empty string."""
     if not (check := _Function.of(function)):
-        return
+        return ""
     name = check.definition.name
     if condition := check.dropped_condition():
-        raise TypeError(f"the {role} '{name}' ignores the result of '{condition}'; "
-                        "write return or assert in front of it")
-    if check.always_holds() and check.comparisons():
-        raise TypeError(f"the {role} '{name}' can never fail, because None and True both mean that it holds; "
-                        "return or assert its condition")
+        error = f"ignores the result of '{condition}'; write return or assert in front of it"
+    elif check.always_holds() and check.comparisons():
+        error = "can never fail, because None and True both mean that it holds; return or assert its condition"
+    else:
+        return ""
+    if properties := check.attributes() & _own_properties(function.__code__.co_filename):
+        return (f"the {role} '{name}' drops a result, so it may rely on an assertion in the property "
+                f"'{min(properties)}'; if it does not, return or assert its condition")
+    raise TypeError(f"the {role} '{name}' {error}")

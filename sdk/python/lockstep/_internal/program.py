@@ -130,7 +130,7 @@ class Program:
             require_effective_asserts(tree, file)
             if file == self.path:  # an imported module may offer more checks than this protocol uses
                 require_executed_decorators(tree, file, {check.line for check in self.decorated if check.file == file})
-        warnings = Review(protocol, trees).run()
+        warnings = Review(protocol, trees).run() + [check.warning for check in self.decorated if check.warning]
         return describe(protocol) | describe_uses(protocol, trees.values()) | {"imports": imports, "warnings": warnings}
 
     @functools.cached_property

@@ -25,6 +25,7 @@ class Decorated(NamedTuple):
     file: str
     line: int
     importers: list[str]  # the modules that were being executed
+    warning: str = ""
 
 
 decorated: list[Decorated] | None = []  # None once the protocol is loaded
@@ -37,12 +38,12 @@ def require_plain_function(function: Any, role: str) -> None:
         raise TypeError(f"the body of the {role} '{function.__name__}' would never run; remove its yield or async")
 
 
-def mark(function: _F, purpose: str) -> _F:
+def mark(function: _F, purpose: str, warning: str = "") -> _F:
     if not hasattr(function, "__code__"):
         raise TypeError(f"write @{purpose} without arguments, directly above a def")
     require_plain_function(function, "@" + purpose)
     if purpose in RULES:
-        require_used_condition(function, "@" + purpose)
+        warning = warning or require_used_condition(function, "@" + purpose)
     if purpose in CHECKS:
         if decorated is None:
             raise RuntimeError(f"the @{purpose} '{function.__name__}' is defined after the protocol was loaded; "
@@ -50,6 +51,6 @@ def mark(function: _F, purpose: str) -> _F:
         caller = sys._getframe(2)
         importers = [frame.f_globals.get("__name__", "") for frame, _ in traceback.walk_stack(caller)
                      if frame.f_code.co_name == "<module>"]
-        decorated.append(Decorated(purpose, function, caller.f_code.co_filename, caller.f_lineno, importers))
+        decorated.append(Decorated(purpose, function, caller.f_code.co_filename, caller.f_lineno, importers, warning))
     setattr(function, "lockstep_purpose", purpose)
     return function
