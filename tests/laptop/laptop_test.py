@@ -136,6 +136,16 @@ class Systems(InFolder):
         self.assertEqual(re.findall("bed 7 is free|after the crash", self.ctl(again, "messages read")),
                          ["bed 7 is free", "after the crash"])
 
+    def test_the_folders_of_a_release(self):
+        subprocess.run(["tar", "-xf", ROOT / "tests/released/data/111e662/folders.tar.xz", "-C", self.home], check=True)
+        self.home /= "cluster"
+        five = self.start("--data", "five").ready()
+        self.try_printed_commands(five)
+        five.press_ctrl_c()
+        own = self.start("raft_store.json", "--data", "own").ready()
+        self.assertIn("blue", own.shell(re.sub(r'"key": ?"\w+"', '"key": "colour"', own.commands["get"])))
+        own.press_ctrl_c()
+
     def test_a_killed_first_start_and_ports_that_are_taken(self):
         killed = self.start("--data", "my data").wait_for("Starting")
         until("a node has written", lambda: any(killed.folder.glob("data-4/*")))

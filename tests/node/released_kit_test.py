@@ -10,6 +10,7 @@ ports are fixed. released_test.py opens the older kit, which has another layout.
 import base64
 import contextlib
 import csv
+import functools
 import hashlib
 import importlib.util
 import json
@@ -30,8 +31,8 @@ from streams import Events  # noqa: E402
 RELEASED = pathlib.Path(__file__).resolve().parents[3] / "shared" / "released"  # the programs
 DATA = pathlib.Path(__file__).resolve().parents[1] / "released" / "data"
 SKIPPED = 77
-# These releases changed no format of lockstepd, so they share the clusters, backups and journals of an earlier one.
-SAME_FORMATS = {"44b99f1": "d64806e"}
+# A kit leaves out the clusters whose formats did not change. Those of this one then stand for them.
+LAST_COMPLETE = DATA / "d64806e"
 # Guarded values are served only by a member that runs an election.
 ELECTION = ["--election.quorum", "majority", "--election.profile", "lan", "--election.keys", "../store/keys",
             "--election.secret", "../store/k1/node-1.secret"]
@@ -53,8 +54,8 @@ def includes(found, expected):
 class Members:
     """Running members in one folder: `commands` and `api` are by member."""
 
-    def __init__(self, folder, commands, api, token):
-        self.folder, self.commands, self.api, self.token = folder, commands, api, token
+    def __init__(self, folder, commands, api, token, probe="/readyz"):
+        self.folder, self.commands, self.api, self.token, self.probe = folder, commands, api, token, probe
         self.processes = []
 
     def __enter__(self):
@@ -62,7 +63,7 @@ class Members:
             with open(self.folder / f"log-{n}", "ab") as log:
                 self.processes.append(subprocess.Popen(command, cwd=self.folder, env=environment(),
                                                        stdin=subprocess.DEVNULL, stdout=log, stderr=log))
-        ready = until(lambda: all(self.ask("GET", "/readyz", node=n).status == 200 for n in self.api))
+        ready = until(lambda: all(self.ask("GET", self.probe, node=n).status == 200 for n in self.api))
         logs = {n: (self.folder / f"log-{n}").read_text(errors="replace")[-500:] for n in self.api}
         check(ready, f"{self.folder.name}: all members are ready", logs)
         return self
@@ -189,6 +190,9 @@ def check_groups(members, expected):
     check_agenda(members, expected["agenda"])
 
 
+CLUSTERS = {"store": check_store, "groups": check_groups}
+
+
 def check_folders(ctl, folder, expected):
     """Without starting a member."""
     for n in expected["members"]:
@@ -276,15 +280,31 @@ def unpacked(archive, *folders):
         yield pathlib.Path(name)
 
 
-def check_clusters(build, kit, first_program):
-    with unpacked(kit / "folders.tar.xz") as folder:
-        ctl = Ctl(build / "lockstepctl", [])
-        for name, check_cluster in (("store", check_store), ("groups", check_groups)):
-            expected = json.loads((folder / name / "expected.json").read_text())
-            check_folders(ctl, folder / name, expected)
-            with released_members(folder / name, expected, [first_program, build / "lockstepd"]) as members:
-                check_cluster(members, expected)
-                check_level_6(members, expected)
+@functools.cache
+def folders_of(kit):
+    with tarfile.open(kit / "folders.tar.xz") as packed:
+        return {os.path.normpath(name).split("/")[0] for name in packed.getnames()}
+
+
+def check_cluster(build, kit, name, first_program):
+    with unpacked(kit / "folders.tar.xz", name) as folder:
+        expected = json.loads((folder / name / "expected.json").read_text())
+        check_folders(Ctl(build / "lockstepctl", []), folder / name, expected)
+        with released_members(folder / name, expected, [first_program, build / "lockstepd"]) as members:
+            CLUSTERS[name](members, expected)
+            check_level_6(members, expected)
+
+
+def check_alone(build, folder):
+    """What a member answers without its peers can come only from its own directory."""
+    for name, expected in json.loads((folder / "store/expected.json").read_text()).get("alone", {}).items():
+        token = json.loads((folder / name / "n1.json").read_text())["admin"]["token"]
+        with Members(folder / name, {1: [build / "lockstepd", "--config", "n1.json"]},
+                     {1: f"127.0.0.1:{expected['port']}"}, token, probe="/livez") as member:
+            for target, answer in expected["answers"].items():
+                member.shows(target, answer)
+            for line in expected.get("metrics", []):
+                check(until(lambda: line in member.ask("GET", "/metrics").body.decode()), f"{name} reports {line}")
 
 
 def main():
@@ -294,10 +314,12 @@ def main():
     for kit in kits:
         with unpacked(kit / "folders.tar.xz", "results") as folder:
             check_results(build, folder / "results")
-        if kit.name not in SAME_FORMATS:
+        if "store" in folders_of(kit):
             print(f"{kit.name}: all members of this version", flush=True)
-            check_clusters(build, kit, build / "lockstepd")
+            for name in sorted(CLUSTERS.keys() & folders_of(kit)):
+                check_cluster(build, kit, name, build / "lockstepd")
             with unpacked(kit / "folders.tar.xz") as folder:
+                check_alone(build, folder)
                 check_backups(build, folder / "backup")
                 check_journals(build, folder / "journals", kit.name)
         archive = RELEASED / kit.name / "programs.tar.xz"
@@ -306,7 +328,8 @@ def main():
             continue
         print(f"{kit.name}: one member of that version", flush=True)
         with unpacked(archive) as programs:
-            check_clusters(build, DATA / SAME_FORMATS.get(kit.name, kit.name), programs / "lockstepd")
+            for name in CLUSTERS:
+                check_cluster(build, kit if name in folders_of(kit) else LAST_COMPLETE, name, programs / "lockstepd")
     return report()
 
 

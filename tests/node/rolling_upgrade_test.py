@@ -155,7 +155,8 @@ def check_services(build, released, mode):
 
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
-    archives = [RELEASED / release / "programs.tar.xz" for release in ("18bf908", "c045483", "d64806e", "44b99f1")]
+    archives = [RELEASED / release / "programs.tar.xz"
+                for release in ("18bf908", "c045483", "d64806e", "44b99f1", "111e662")]
     if not all(archive.exists() for archive in archives) or not can_run():
         print(f"skipped: no released programs for this machine in {RELEASED}")
         return SKIPPED

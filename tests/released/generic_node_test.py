@@ -45,9 +45,18 @@ def check_http_nodes(program, folder, expected):
     places = [f"127.0.0.1:{port}" for port in free_ports(2 * size)]
     members, http = places[:size], places[size:]
     with contextlib.ExitStack() as stack:
-        for n in range(1, size + 1):
-            stack.enter_context(running([program, "scenario.json", f"--id={n}", f"--members={','.join(members)}",
-                                         f"--http-members={','.join(http)}", f"--data=data-{n}"], folder, f"log-{n}"))
+        def node(n, data):
+            return running([program, "scenario.json", f"--id={n}", f"--members={','.join(members)}",
+                            f"--http-members={','.join(http)}", f"--data={data}"], folder, f"log-{n}")
+
+        for n in range(1, size):
+            stack.enter_context(node(n, f"data-{n}"))
+        for data in expected.get("refused", []):
+            with node(size, data):
+                check(until(lambda: b"data directory" in ask(http[-1], "GET", "/readyz").body) and
+                      ask(http[-1], "POST", f"/v1/requests/{expected['answers'][0][0]}", "{}").status == 503,
+                      f"{folder.name}: {data} is refused", ask(http[-1], "GET", "/readyz"))
+        stack.enter_context(node(size, f"data-{size}"))
 
         def reply_to(request, body):
             """Only the leader answers with 200."""

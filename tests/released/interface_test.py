@@ -34,6 +34,7 @@ from support import Checks  # noqa: E402
 # Only a node with certificates has these metrics, so they are looked up in the source.
 NEEDS_CERTIFICATES = ("lockstep_certificate_end_time_seconds", "lockstep_https_certificate_end_time_seconds")
 NEEDS_PLOT_PACKAGES = ("lockstep plot ", "lockstep reproduce ", "lockstep saturate")
+DEFAULTS = {"ansible": "deploy/ansible/roles/lockstep/defaults/main.yml", "helm": "deploy/kubernetes/chart/values.yaml"}
 # Each check must be able to fail.
 NEVER_RELEASED = {
     "agenda_http": "PUT /rooms", "choice": "lockstep lin --model jepsen", "cmake_target": "Lockstep::none",
@@ -42,7 +43,7 @@ NEVER_RELEASED = {
     "http_parameter": "GET /v1/log ttl", "metric": "lockstep_build_info counter",
     "metric_label": "lockstep_build_info peer", "python": "lockstep_client.Client.put(key) at 1",
     "go": "Node.ID string", "pip": "lockstep_machine.none", "package": "lockstep.fuzz(none)",
-    "serve_http": "GET /none",
+    "serve_http": "GET /none", "deploy": "terraform/modules/services variable names",
     "scenario_file": "scenarios/none.json", "scenario_key": "faults[].cut.none"}
 
 
@@ -101,6 +102,8 @@ class Interface:
             elif words[:1] in (["library"], ["mutants"]):
                 script = "mutants_examples" if words == ["mutants", "examples"] else words[0]
                 call = [sys.executable, "-B", ROOT / f"tools/{script}.py"]
+            elif words == ["cluster"]:
+                call = [sys.executable, "-B", ROOT / "tools/cluster_command.py"]
             elif words == ["wheel"]:
                 call = [sys.executable, "-B", ROOT / "tools/packaging/release/build.py"]
             elif words in ([], ["test"], ["package"]) or (ROOT / "tools" / f"{'/'.join(words)}.py").exists():
@@ -112,8 +115,8 @@ class Interface:
         parent, _, word = name.rpartition(" ")
         if parent in ("lockstep", "lockstep test"):
             return has_word(self.help(parent), f"./{name}") or (parent == "lockstep" and name in self.help(name))
-        if parent == "lockstep library":
-            return re.search(rf"^library {word} ", source("tools/subcommands.txt"), re.M)
+        if parent in ("lockstep library", "lockstep demo"):
+            return re.search(rf"^{parent.split()[1]} {word} ", source("tools/subcommands.txt"), re.M)
         return name in self.help(name) or (parent and re.search(rf"^  {word}\s", self.help(parent), re.M))
 
     def flag(self, name):
@@ -204,6 +207,15 @@ class Interface:
 
     def scenario_file(self, name):
         return (ROOT / name).is_file()
+
+    def deploy(self, name):
+        part, _, key = name.partition(" ")
+        if part == "service":
+            return key in json.loads(source("deploy/services.json"))
+        if part in DEFAULTS:
+            return re.search(rf"^{key}:", source(DEFAULTS[part]), re.M)
+        block, key = key.split()
+        return any(f'{block} "{key}"' in source(file) for file in (ROOT / "deploy" / part).glob("*.tf"))
 
     def cmake_target(self, name):
         exported = re.findall(r"install\(TARGETS ([^)]*)EXPORT Lockstep", source("tools/packaging/install.cmake"))

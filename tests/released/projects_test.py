@@ -15,7 +15,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 # The projects of 18bf908 have the names of built-in protocols that came later.
 RELEASES = {"18bf908": ["bracha", "pbft"], "c045483": ["my_ring"]}
 # From this release on, the projects are part of the released data.
-KITS = ["d64806e", "44b99f1"]
+KITS = ["d64806e", "44b99f1", "111e662"]
 INITIALISERS = """
 int main() {
   using lockstep::NodeId, lockstep::sim::Treason;
@@ -27,6 +27,10 @@ int main() {
     if (newer.to != nodes || newer.times != 3) return 2;
   return Treason{lie, {}}.times == UINT32_MAX ? 0 : 3;
 }
+"""
+CONSTRUCTORS = """#include "sim/world/byzantine/round_faults.hpp"
+using namespace lockstep::byzantine;
+static_assert(std::is_constructible_v<RoundFaults, const Host&, const Declaration&, const Schedule&>);
 """
 
 
@@ -108,6 +112,7 @@ def main():
                  if not path.startswith("node/client/")}  # the C++ client is used from a checkout
         compile_ = [compiler, "-std=c++20", f"-I{prefix}/include/lockstep", "-xc++", "-"]
         run(*compile_, "-fsyntax-only", input="".join(f'#include "{path}"\n' for path in sorted(paths)), text=True)
+        run(*compile_, "-fsyntax-only", input=CONSTRUCTORS, text=True)
         run(*compile_, "-o", folder / "forms", input='#include "sim/scenario/treason.hpp"' + INITIALISERS, text=True)
         run(folder / "forms")
     return 0

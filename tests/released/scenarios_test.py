@@ -19,7 +19,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "cli"))
 from support import ROOT, Checks, in_parallel, program_from_arguments, stories  # noqa: E402
 
 # With the number of their scenarios.
-RELEASES = {"f885ff7": 106, "18bf908": 217, "c045483": 259, "d64806e": 269, "44b99f1": 292}
+RELEASES = {"f885ff7": 106, "18bf908": 217, "c045483": 259, "d64806e": 269, "44b99f1": 292, "111e662": 308}
 # These expected the violation of a built-in protocol that has been fixed since.
 FIXED = {"witnesses_disagree.json"}
 # A single run does not depend on these keys.

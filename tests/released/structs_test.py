@@ -14,7 +14,7 @@ import tarfile
 import headers
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-RELEASES = ("18bf908", "c045483", "d64806e", "44b99f1")  # f885ff7 installed no headers
+RELEASES = ("18bf908", "c045483", "d64806e", "44b99f1", "111e662")  # f885ff7 installed no headers
 UPGRADE_PAGE = "docs/reference/compatibility.md"
 NOT_CODE = re.compile(r'//[^\n]*|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\])\'|^#(?:[^\n]*\\\n)*[^\n]*',
                       re.S | re.M)

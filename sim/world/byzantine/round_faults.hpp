@@ -21,6 +21,9 @@ class RoundFaults {
   RoundFaults(const Host& host, const Declaration& declaration, const Schedule& schedule,
               const std::set<NodeId>& faulty)
       : host_(host), declaration_(declaration), schedule_(schedule), faulty_(faulty) {}
+  // For a run without faulty nodes.
+  RoundFaults(const Host& host, const Declaration& declaration, const Schedule& schedule)
+      : RoundFaults(host, declaration, schedule, no_nodes) {}
 
   void sends(const Envelope& envelope);
   [[nodiscard]] Passage route(const Envelope& envelope, Instance to);
@@ -35,6 +38,8 @@ class RoundFaults {
   [[nodiscard]] Instant healed_at() const { return healed_at_; }
 
  private:
+  static inline const std::set<NodeId> no_nodes;
+
   [[nodiscard]] std::uint64_t highest(Instance instance) const;
   // Begins the round unless it has begun, and returns when it did.
   Instant begin(std::uint64_t number, const Round& round);
