@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 # The version of the programs, the packages and the results. CONTRIBUTING.md says how to raise it.
-project(lockstep VERSION 0.3.0 LANGUAGES CXX)
+project(lockstep VERSION 0.4.0 LANGUAGES CXX)
 
 option(LOCKSTEP_CORE_ONLY "Build only Lockstep::core, which needs no library" OFF)
 option(LOCKSTEP_SIMGRID "Build the SimGrid fabric" ON)
