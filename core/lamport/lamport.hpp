@@ -77,6 +77,7 @@ class Lamport {
   [[nodiscard]] std::uint64_t obsolete() const { return obsolete_; }
   [[nodiscard]] LamportTime time() const { return clock_.time(); }
   [[nodiscard]] const Log& log() const { return log_; }
+  [[nodiscard]] const Agreement& agreement() const { return agreement_; }
   // No message will be shown before the last one. False while the cluster is mixed (agreeing.cpp).
   [[nodiscard]] bool is_order_final() const { return !is_mixed_ && provisional_.empty(); }
   // Where a reader that has reached this stamp continues in log().order().

@@ -124,6 +124,7 @@ void Api::end_of_burst() {
     watchers_.use(current.changes());
   while (!ungranted_.empty() && ungranted_.front()()) ungranted_.pop_front();
   while (!unnamed_.empty() && unnamed_.front()()) unnamed_.pop_front();
+  std::erase_if(polled_, [](const auto& is_answered) { return is_answered(); });
   catch_up_.advance();
   critical_.end_of_burst();
   authenticator_.end_of_burst();

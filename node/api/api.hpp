@@ -88,6 +88,7 @@ class Api final : public Streams {
   void add_token(Exchange& exchange);
   void revoke_token(Exchange& exchange);
   void post_message(Exchange& exchange);
+  void read_messages(Exchange& exchange);
   void fetch_file(Exchange& exchange);
   void download_file(Exchange& exchange);
   void stream_events(Exchange& exchange);
@@ -186,6 +187,13 @@ class Api final : public Streams {
   [[nodiscard]] bool pauses(const std::shared_ptr<Batch>& batch,
                             void (Api::*resume)(const std::shared_ptr<Batch>&));
 
+  // barrier_handlers.cpp
+  // Polls the members, and then calls `is_answered` after each burst until it returns true.
+  void after_poll(std::function<bool(const HealthMonitor::Health&)> is_answered);
+  [[nodiscard]] bool holds_acknowledged(ServiceId service, const Assessment& poll) const;
+  // Calls `then` once this member has all writes that its services have acknowledged, or answers.
+  void await_services(const net::HttpAnswer& answer, const std::function<void()>& then);
+
   // rpc_handlers.cpp
   void ask_encoded(NodeId at, kv::Request request, kv::Plain plain, const net::HttpAnswer& answer);
 
@@ -254,6 +262,7 @@ class Api final : public Streams {
   CriticalActions critical_;
   std::deque<std::function<bool()>> ungranted_;  // guarded writes; each says whether it went on
   std::deque<std::function<bool()>> unnamed_;    // requests to a cluster that is being founded
+  std::vector<std::function<bool()>> polled_;    // see after_poll()
   OriginPolicy origin_policy_;
   Forwarder forwarder_;
   Pause pause_;

@@ -96,7 +96,11 @@ void Api::read_backup(Exchange& exchange) {
     if (read != nullptr && !wants_bound) omit_bound_leases(*read);
     answer(backup_response(reply));
   };
-  wants_keys ? service().read_backup(asked, done) : gateway_.ask_once(config_.id, asked, done);
+  const auto read_part = [this, wants_keys, asked, done] {
+    wants_keys ? service().read_backup(asked, done) : gateway_.ask_once(config_.id, asked, done);
+  };
+  // The services are read after the store, so it is enough that they are current now.
+  part == 0 && after != 0 ? await_services(answer, read_part) : read_part();
 }
 
 }  // namespace lockstep::node

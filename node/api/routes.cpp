@@ -189,8 +189,7 @@ constexpr Route table[] = {
      [](ElectionService& hosted, Exchange& e) { e.answer(hosted.api().vote_twice()); }},
 
     {"GET", "/v1/messages", Caller::messages, no_body, "List messages in timestamp order",
-     [](MessagesService& hosted, Exchange& e) { e.answer(hosted.api().read(e.request)); },
-     "after limit"},
+     [](Api& api, Exchange& e) { api.read_messages(e); }, "after limit"},
     {"POST", "/v1/messages", Caller::messages, lamport::Config{}.max_text_bytes, "Post a message",
      [](Api& api, Exchange& e) { api.post_message(e); }},
     {"GET", "/v1/lamport", Caller::messages, no_body,

@@ -32,10 +32,8 @@ std::string unreadiness(ServiceId service, const Roster& roster, const Seats& ne
           "guarded values in a change of members; upgrade every member first",
           first.value(), node.value());
     if (opinion->settings != its->settings)
-      return fmt::format(
-          "members {} and {} differ in {}; give both the same", first.value(), node.value(),
-          service == ServiceId::election ? "election.quorum, f, weights, id_weight or a public key"
-                                         : "messages.mode");
+      return fmt::format("members {} and {} differ in {}; give both the same", first.value(),
+                         node.value(), kind_of(service).shared);
   }
   return "";
 }

@@ -14,16 +14,21 @@ enum class ServiceId : std::uint8_t { election, messages, files, groups };
 struct ServiceKind {
   std::string_view name;     // in /v1/status, and of its folder below `data`
   std::string_view missing;  // what a node without it says
+  std::string_view title;    // in sentences
+  std::string_view shared;   // the settings that all voters must have alike
 };
 
 namespace services {
 inline constexpr ServiceKind kinds[] = {
-    {"election", "this node runs no election; election.quorum turns it on"},
-    {"messages", "this node keeps no messages; messages.mode turns them on"},
-    {"files", "this node shares no files; files.mode turns that on"},
+    {"election", "this node runs no election; election.quorum turns it on", "election",
+     "election.quorum, f, weights, id_weight or a public key"},
+    {"messages", "this node keeps no messages; messages.mode turns them on", "message log",
+     "messages.mode"},
+    {"files", "this node shares no files; files.mode turns that on", "file sharing", ""},
     {"groups",
      "this cluster is not sharded; run lockstepctl shard, or set groups.shards or groups.count "
-     "when you bootstrap a cluster"}};
+     "when you bootstrap a cluster",
+     "groups", ""}};
 }  // namespace services
 
 constexpr std::size_t enumerator_count(ServiceId) { return std::size(services::kinds); }

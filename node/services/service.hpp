@@ -64,8 +64,9 @@ class Service {
   // The node ends: an office is handed over.
   virtual void lay_down() {}
 
-  // Called for every health poll, so it must not wait for a disk.
+  // These two are called for every health poll, so they must not wait for a disk.
   [[nodiscard]] virtual ServiceHealth health() const = 0;
+  [[nodiscard]] virtual ServiceFacts facts() const = 0;
   virtual void add_metrics(Exposition& out) const = 0;
   // What the streams hear twice a second: {"NAME":{…}}, or nothing.
   [[nodiscard]] virtual std::string stream_text() = 0;

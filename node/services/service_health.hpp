@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -56,6 +57,24 @@ struct ServiceHealth {
     visit("earlier_position", self.earlier_position);
   }
   friend bool operator==(const ServiceHealth&, const ServiceHealth&) = default;
+};
+
+// Counters of a service's durable data, which only grow. A member has all that another has if none
+// of its counters is lower. A missing counter is 0.
+using DurableCounts = FlatMap<std::uint64_t, std::uint64_t>;
+
+// What members compare about a service. No field has a default, so each service has to decide.
+struct ServiceFacts {
+  // A digest of the settings that the voters of one roster must share. Nothing: only the mode.
+  std::optional<std::uint64_t> settings;
+  // Nothing: the service acknowledges no writes that a backup holds apart from the store's.
+  std::optional<DurableCounts> durable;
+  static constexpr std::string_view name = "service_facts";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("settings", self.settings);
+    visit("durable", self.durable);
+  }
+  friend bool operator==(const ServiceFacts&, const ServiceFacts&) = default;
 };
 
 }  // namespace lockstep::node

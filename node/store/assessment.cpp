@@ -74,6 +74,7 @@ class Assessor {
       : reports_(reports), initial_(initial), whole_(view_of(reports, initial)) {
     static_cast<groups::ClusterHealth&>(health_) = whole_.groups;
     health_.problems.clear();
+    health_.reports = reports;
   }
 
   Assessment run() && {

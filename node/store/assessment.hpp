@@ -47,6 +47,8 @@ struct HealthDetails {
 struct MemberReport {
   groups::HealthReport replicas;
   std::optional<HealthDetails> details;  // none: the member runs an older version
+  // Travels after the report, to members that ask for it. Empty if the member's version lacks it.
+  FlatMap<ServiceId, ServiceFacts> facts = {};
   static constexpr std::string_view name = "member_report";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("replicas", self.replicas);
@@ -64,6 +66,7 @@ struct Assessment : groups::ClusterHealth {
   // The groups as seen by each member that does not reach all members that have answered.
   FlatMap<NodeId, groups::ClusterHealth> views;
   std::optional<MemberFigure> lowest;  // of those members
+  MemberReports reports;               // from which all of this follows
 };
 
 // `initial` as for groups::assess_health().

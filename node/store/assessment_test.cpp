@@ -6,6 +6,7 @@
 #include <bit>
 
 #include "core/base/random.hpp"
+#include "node/store/service_margin.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -107,6 +108,50 @@ TEST_CASE("a member counts for the message log if it has what another had a whil
   CHECK(assess_cluster(reports, {}).failures_tolerated == 1);
   details_at(reports, 1).services[0].earlier_position = 31;
   CHECK(assess_cluster(reports, {}).failures_tolerated == 0);
+}
+
+TEST_CASE("a voter with other settings does not count, and does not hold up a restart") {
+  MemberReports reports = healthy_reports(3);
+  run_service(reports, ServiceId::election, {1, 1, 1}, 2);
+  for (auto& [node, report] : reports)
+    report.facts[ServiceId::election].settings = node == NodeId(1) ? 7 : 8;
+  const Assessment health = assess_cluster(reports, {});
+  CHECK(health.failures_tolerated == 0);
+  CHECK(has_problem(health, "member 1 differs from member 3 in election.quorum"));
+  CHECK(health.obstacle_to_restart.empty());
+  SUBCASE("an older version reports no settings") { reports[NodeId(1)].facts.clear(); }
+  SUBCASE("other voters have other settings") {
+    for (const std::uint32_t id : {2U, 3U})
+      details_at(reports, id).services[0].roster = RosterNumber(9);
+  }
+  CHECK(assess_cluster(reports, {}).is_healthy());
+}
+
+TEST_CASE("a member has all acknowledged writes if the voters that have more are no quorum") {
+  MemberReports reports = healthy_reports(3);
+  run_service(reports, ServiceId::messages, {1, 1, 1}, 2);
+  const auto counts = [](std::uint64_t first, std::uint64_t second) {
+    DurableCounts made;
+    made[1] = first;
+    made[2] = second;
+    return made;
+  };
+  const auto holds = [&](const DurableCounts& own, std::uint64_t position = 0) {
+    return holds_acknowledged_writes(ServiceId::messages, assess_cluster(reports, {}), own,
+                                     position);
+  };
+  for (auto& [node, report] : reports)
+    report.facts[ServiceId::messages].durable = counts(node.value(), 1);
+  CHECK_FALSE(holds(counts(1, 1)));
+  CHECK_FALSE(holds(counts(9, 0)));
+  CHECK(holds(counts(2, 1)));
+  reports[NodeId(2)].facts.clear();  // an older version
+  details_at(reports, 2).services[0].position = 3;
+  CHECK_FALSE(holds(counts(1, 1), 2));
+  CHECK(holds(counts(2, 1), 3));
+  reports.erase(NodeId(2));
+  CHECK_FALSE(holds(counts(2, 1), 3));
+  CHECK(holds(counts(3, 1), 4));
 }
 
 TEST_CASE("a restart does not wait for what only a restart can change") {

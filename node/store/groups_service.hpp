@@ -63,6 +63,8 @@ class GroupsService final : public Service, public ServiceDriver<groups::Node> {
                                                            const Seats& next) override;
   void lay_down() override;
   [[nodiscard]] ServiceHealth health() const override;
+  // The map holds the settings, and the store's backup reads a cut of all groups.
+  [[nodiscard]] ServiceFacts facts() const override { return {std::nullopt, std::nullopt}; }
   void add_metrics(Exposition& out) const override;
   [[nodiscard]] std::string stream_text() override { return {}; }
   void tell(Streams& streams) override { streams_ = &streams; }

@@ -22,10 +22,16 @@ constexpr std::size_t largest_express_report = 4096;
 // Set in the number of a round: the asker understands a MemberReport. An older member echoes the
 // number with a groups::HealthReport, and never sets this bit itself.
 constexpr std::uint64_t wants_details = std::uint64_t{1} << 63;
+// Likewise: the asker understands a report that is followed by its facts.
+constexpr std::uint64_t wants_facts = std::uint64_t{1} << 62;
 // Carries a MemoryReport. An older member ignores it as the answer to a round that it never began.
 constexpr std::uint64_t memory_round = 0;
 
 std::optional<MemberReport> decode_report(std::string_view bytes) {
+  if (auto both = wire::decode<std::pair<MemberReport, FlatMap<ServiceId, ServiceFacts>>>(bytes)) {
+    both->first.facts = std::move(both->second);
+    return std::move(both->first);
+  }
   if (auto report = wire::decode<MemberReport>(bytes)) return report;
   if (auto older = wire::decode<groups::HealthReport>(bytes))
     return MemberReport{*std::move(older), std::nullopt};
@@ -44,7 +50,7 @@ HealthMonitor::HealthMonitor(net::asio::io_context& io, const Config& config, St
       reporter_(config, driver, services, leadership),
       next_round_(io),
       last_began_(net::now()),
-      last_round_(wants_details | (net::true_random() / 4)) {
+      last_round_(wants_details | wants_facts | (net::true_random() / 8)) {
   driver_.on_health([this](NodeId from, const HealthPoll& poll) { hear(from, poll); });
   schedule(health_interval_in_change);
 }
@@ -150,6 +156,8 @@ void HealthMonitor::answer(NodeId to, std::uint64_t round) {
     wire::encode(report, encoded);
   else
     wire::encode(report.replicas, encoded);
+  if ((round & wants_details) != 0 && (round & wants_facts) != 0)
+    wire::encode(report.facts, encoded);
   const auto channel =
       encoded.size() <= largest_express_report ? net::Channel::express : net::Channel::reliable;
   driver_.send(to, HealthPoll{round, std::move(encoded)}, channel);

@@ -46,8 +46,10 @@ MemberReport HealthReporter::report(Instant now) {
     if (replica.leader)
       judge_followers(now, raft, commits_[id] = std::move(earlier[id]), *replica.leader);
   }
-  for (const auto& service : services_.services())
+  for (const auto& service : services_.services()) {
     details.services.push_back(health_of(now, *service));
+    report.facts[service->service()] = service->facts();
+  }
   return report;
 }
 

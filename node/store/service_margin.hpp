@@ -1,4 +1,5 @@
-// ServiceMargin: how many voters of the election or of the message log may fail.
+// ServiceMargin: how many voters of the election or of the message log may fail, and whether a
+// member has the writes that they have acknowledged.
 #pragma once
 
 #include <cstdint>
@@ -12,8 +13,8 @@ namespace lockstep::node {
 struct ServiceMargin {
   std::uint32_t failures_tolerated = 0;
   std::string problem;  // empty: all voters count
-  // False unless all answering voters are known to run the service in the same mode. A rolling
-  // restart that switches the service on or off must not wait for it.
+  // False unless all answering voters are known to run the service with the same settings. A
+  // rolling restart that switches the service on or off, or changes them, must not wait for it.
   bool is_everywhere = true;
 };
 
@@ -22,5 +23,12 @@ struct ServiceMargin {
 [[nodiscard]] std::optional<ServiceMargin> margin_of_service(ServiceId service,
                                                              const MemberReports& reports,
                                                              const groups::GroupHealth& store);
+
+// Whether some member reports ServiceFacts::durable for the service.
+[[nodiscard]] bool acknowledges_writes(ServiceId service, const Assessment& poll);
+// Whether a member with these counts has every write that the service acknowledged before the poll
+// began. `position` is its ServiceHealth::position, which is all that older versions report.
+[[nodiscard]] bool holds_acknowledged_writes(ServiceId service, const Assessment& poll,
+                                             const DurableCounts& counts, std::uint64_t position);
 
 }  // namespace lockstep::node

@@ -187,9 +187,19 @@ def check_own_problems(program, ctl_program, folder):
         check(until(lambda: may_restart(cluster, 2)), "the member may be restarted for its repair")
 
 
+def check_other_settings(program, ctl_program, folder):
+    with Full(program, ctl_program, folder) as cluster:
+        all_report(cluster, True, 1)
+        cluster.kill(1)
+        cluster.start(1, "--election.id_weight", "0")
+        all_report(cluster, False, 0, "member 1 differs from member 3 in election.quorum, f, weights, id_weight")
+        check(until(lambda: may_restart(cluster, 2)), "a rolling change of the setting goes on")
+
+
 if __name__ == "__main__":
     CHECKS = (check_slow_disk, check_lowest_figure, check_idle_disk, check_sharded_disk, check_one_way_cut,
-              check_own_quorum, check_multicast, check_own_problems, check_full_disk, check_deleted_log)
+              check_own_quorum, check_multicast, check_own_problems, check_full_disk, check_deleted_log,
+              check_other_settings)
     with concurrent.futures.ThreadPoolExecutor(2) as pool:  # the checks mostly wait
         list(pool.map(run_all, (one for one in CHECKS if one.__name__ in sys.argv[2:] or not sys.argv[2:])))
     sys.exit(report())

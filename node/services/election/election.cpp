@@ -169,6 +169,16 @@ void Election::reach(std::uint32_t level) {
   if (!is_below_fencing_level_) order(advanced_bully::Upgraded{});
 }
 
+std::uint64_t Election::settings_for(const Seats& voters) const {
+  Digest settings;
+  fold(settings, advanced_bully::Lists(machine_config_, {{}, voters, {}, {}}).table());
+  fold(settings, machine_config_.score.weights.id);
+  for (const Seat& seat : voters) {
+    if (const auto* key = keys_.find(seat.node)) fold(settings, *key);
+  }
+  return settings.value();
+}
+
 ReconfigurationVote Election::opinion(RosterNumber roster, const Seats& next) {
   const bool copies = !leadership::store_has_values(imports_, machine_config_, machine().roster());
   const bool consents =
@@ -181,13 +191,7 @@ ReconfigurationVote Election::opinion(RosterNumber roster, const Seats& next) {
         "too few old voters confirm the newest value of the guarded key {}; start the missing "
         "voters, or write that key again",
         to_text(*key));
-  Digest settings;
-  fold(settings, advanced_bully::Lists(machine_config_, {{}, next, {}, {}}).table());
-  fold(settings, machine_config_.score.weights.id);
-  for (const Seat& seat : next) {
-    if (const auto* key = keys_.find(seat.node)) fold(settings, *key);
-  }
-  said.settings = settings.value();
+  said.settings = settings_for(next);
   if (is_below_fencing_level_ &&
       advanced_bully::Lists(machine_config_, machine().roster()).table().f > 0)
     said.settings ^= copies_values_safely;

@@ -38,6 +38,8 @@ class Election final : public ServiceDriver<advanced_bully::AdvancedBully> {
   // Both read the folder of keys again.
   void follow(const Roster& roster);
   [[nodiscard]] ReconfigurationVote opinion(RosterNumber roster, const Seats& next);
+  // A digest of what these voters must have alike to accept one another's votes.
+  [[nodiscard]] std::uint64_t settings_for(const Seats& voters) const;
   void reach(std::uint32_t level);
   // Which members have imported their guarded values into the store.
   void set_imports(const kv::TakenOver& imports) { imports_ = imports; }

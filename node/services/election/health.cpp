@@ -44,4 +44,11 @@ ServiceHealth ElectionService::health() const {
   return health;
 }
 
+// The store holds the guarded values, and each member has its own audit trail.
+ServiceFacts ElectionService::facts() const {
+  const Seats& voters = election_.machine().roster().voters;
+  if (voters.empty()) return {std::nullopt, std::nullopt};
+  return {election_.settings_for(voters), std::nullopt};
+}
+
 }  // namespace lockstep::node

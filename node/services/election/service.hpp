@@ -33,6 +33,7 @@ class ElectionService final : public Service {
   void lay_down() override { election_.lay_down(); }
 
   [[nodiscard]] ServiceHealth health() const override;
+  [[nodiscard]] ServiceFacts facts() const override;
   void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
   [[nodiscard]] std::string stream_text() override;
   void tell(Streams& streams) override;

@@ -34,6 +34,8 @@ class FilesService final : public Service {
   }
 
   [[nodiscard]] ServiceHealth health() const override;
+  // Each member has its own files, and a backup omits them.
+  [[nodiscard]] ServiceFacts facts() const override { return {std::nullopt, std::nullopt}; }
   void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
   [[nodiscard]] std::string stream_text() override;
   void tell(Streams& streams) override;

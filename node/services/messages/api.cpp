@@ -186,6 +186,12 @@ net::HttpResponse MessagesApi::read(const net::HttpRequest& request) const {
   return {200, "application/json", page(begin, most, std::nullopt), {}};
 }
 
+bool MessagesApi::is_ahead(const net::HttpRequest& request) const {
+  const auto* after = request.parameter("after");
+  const auto from = after == nullptr ? std::nullopt : pair_of(*after);
+  return from && from->first > host_.machine().time().value();
+}
+
 // Without `after`, the page is the end of the log, and `more` refers to earlier messages.
 std::string MessagesApi::page(Place next, std::uint64_t most, std::optional<Stamp> after) const {
   const lamport::Lamport& machine = host_.machine();

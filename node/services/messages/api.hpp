@@ -29,6 +29,9 @@ class MessagesApi {
   // What the unanswered posts count for in the memory budget.
   [[nodiscard]] std::uint64_t pending_bytes() const { return pending_bytes_; }
   [[nodiscard]] net::HttpResponse read(const net::HttpRequest& request) const;
+  // Whether that read continues after a time that this member's clock has not reached.
+  [[nodiscard]] bool is_ahead(const net::HttpRequest& request) const;
+  [[nodiscard]] bool lacks_leader() const;
   // Asks what waited for the next segment of the log. Often.
   void go_on();
 
@@ -55,7 +58,6 @@ class MessagesApi {
   using Place = std::map<lamport::Stamp, lamport::Number>::const_iterator;
   [[nodiscard]] std::string page(Place next, std::uint64_t most,
                                  std::optional<lamport::Stamp> after) const;
-  [[nodiscard]] bool lacks_leader() const;
 
   const Config& config_;
   MessagesDriver& host_;

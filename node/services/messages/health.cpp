@@ -1,4 +1,6 @@
 // MessagesService, health: whom a post needs, and how much of the log this member has.
+#include <algorithm>
+
 #include "node/services/messages/service.hpp"
 
 namespace lockstep::node {
@@ -22,6 +24,19 @@ ServiceHealth MessagesService::health() const {
   }
   for (const auto& [stream, count] : machine.log().durable()) health.position += count.value();
   return health;
+}
+
+// The term counts too, because an older view would take acknowledged entries for orphans.
+ServiceFacts MessagesService::facts() const {
+  const lamport::Lamport& machine = host_.machine();
+  DurableCounts counts;
+  for (const auto& [stream, count] : machine.log().durable())
+    counts[stream.value()] = count.value();
+  if (mode_ == lamport::Mode::replicated) {
+    const lamport::Agreement& agreement = machine.agreement();
+    counts[nobody.value()] = std::max(agreement.accepted.term, agreement.committed.term).value();
+  }
+  return {std::nullopt, std::move(counts)};
 }
 
 }  // namespace lockstep::node

@@ -43,6 +43,7 @@ class MessagesService final : public Service {
                                                            const Seats& next) override;
 
   [[nodiscard]] ServiceHealth health() const override;
+  [[nodiscard]] ServiceFacts facts() const override;
   void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
   [[nodiscard]] std::string stream_text() override;
   void tell(Streams& streams) override;
