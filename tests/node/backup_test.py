@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Backup, restore, recovery and size limits of a sharded cluster of three members: backup_test.py BUILD_FOLDER."""
+"""Backup, restore, recovery and size limits of sharded and plain clusters: backup_test.py BUILD_FOLDER."""
 
 import concurrent.futures
 import contextlib
@@ -14,10 +14,11 @@ import threading
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import TOKEN, Cluster, Ctl, until  # noqa: E402
 from guests_test import Full  # noqa: E402
-from members_test import BEARER, run_all  # noqa: E402
+from members_test import BEARER, founded, run_all  # noqa: E402
 from node_test import ask, check  # noqa: E402
 
 SHARDS = ["--groups.shards", "=a,m=b,p=c"]
+MESSAGES = ["--messages.mode", "replicated"]
 
 
 def admin(place, method, target, body=None):
@@ -131,7 +132,8 @@ def check_restore_and_recover(program, ctl_program, folder):
         check(take_lock(place) > fence, "the lock is free, and its fencing number has not fallen")
         check(post(place, "after") and until(lambda: all(messages(cluster.api[node]) == ["before", "after"]
                                                          for node in cluster.processes)), "the message log continues")
-        check(until(lambda: epoch(place) > old_epoch), "epochs continue", epoch(place))
+        check(until(lambda: epoch(place) > old_epoch + 100 * 3600), "epochs continue beyond those of an hour's cut",
+              epoch(place))
         check(cluster.ctl("audit", "verify", cluster.data(1) / "audit.db").code == 0
               and until(lambda: len(audit_hashes(cluster)) > len(trail))
               and audit_hashes(cluster)[:len(trail)] == trail, "the audit trail continues")
@@ -236,5 +238,58 @@ def check_lost_group(program, ctl_program, folder):
     check('keys from "m" to "p"' in said.out and "Nothing was changed" in said.out, "recover names lost keys", said)
 
 
+def post_each(cluster, node, numbers, size=1):
+    for number in numbers:
+        name = {"Idempotency-Key": f"1.{number}"}
+        check(until(lambda: ask(cluster.api[node], "POST", "/v1/messages", "x" * size, name).status == 200), "a post")
+
+
+def messages_at(cluster, node):
+    return [(one["stamp"], one["origin"]) for one in ask(cluster.api[node], "GET", "/v1/messages").json()["messages"]]
+
+
+def check_backup_of_lagging_member(program, ctl_program, folder):
+    with Cluster(program, folder, words=lambda node: MESSAGES) as cluster:
+        founded(cluster)
+        cluster.kill(1)
+        for node in (2, 3):
+            admin(cluster.api[node], "POST", "/v1/admin/faults", json.dumps({"peer": 1, "delay_ms": 40}))
+        post_each(cluster, 2, range(1, 101), size=20_000)
+        cluster.start(1)
+        until(lambda: ask(cluster.api[1], "GET", "/readyz").status == 200)
+        backup = Ctl(ctl_program, [cluster.api[1]])
+        said = backup("backup", folder / "backup", "--token", TOKEN, "--timeout", "20s", "--json")
+        check(said.json().get("messages", 0) >= 100, "a backup waits for the acknowledged posts", said)
+        cluster.kill(1)
+        cluster.words = lambda node: []
+        cluster.start(1)
+        until(lambda: ask(cluster.api[1], "GET", "/v1/cluster/status").json().get("by_service", {}).get("store") == 1)
+        said = backup("backup", folder / "other", "--token", TOKEN, "--timeout", "1s")
+        check(said.code != 0 and "does not run that service" in said.err, "and fails at a member without them", said)
+
+
+def check_recovered_messages(program, ctl_program, folder):
+    """Survivor 1 is given first and has the same store as survivor 2, but lacks the later posts."""
+    with Cluster(program, folder, size=5, words=lambda node: MESSAGES) as cluster:
+        founded(cluster)
+        post_each(cluster, 1, [1])
+        cluster.kill(1)
+        post_each(cluster, 2, range(2, 21))
+        check(until(lambda: len(messages_at(cluster, 2)) == 20), "member 2 has all posts")
+        before = messages_at(cluster, 2)
+    said = Ctl(ctl_program, [])("recover", "--from", cluster.data(1), "--from", cluster.data(2), "--yes")
+    check(said.code == 0, "a recovery", said)
+    node = int(re.search(r"Member (\d) is now", said.out)[1])
+    cluster.api, cluster.processes = {node: cluster.api[node]}, {}
+    with cluster:
+        post_each(cluster, node, [21])
+        after = messages_at(cluster, node)
+        check(after[:-1] == before, "the posts of all survivors keep their stamps", after)
+        clock = ask(cluster.api[node], "GET", "/v1/messages").json()["clock"]
+        answer = ask(cluster.api[node], "GET", f"/v1/messages?after={clock + 1_000_000}.1")
+        check(answer.status == 410, "a position beyond the clock is an error", answer)
+
+
 if __name__ == "__main__":
-    sys.exit(run_all(check_cut, check_restore_and_recover, check_limits, check_lost_group))
+    sys.exit(run_all(check_cut, check_restore_and_recover, check_limits, check_lost_group,
+                     check_backup_of_lagging_member, check_recovered_messages))

@@ -6,6 +6,7 @@
 
 #include "core/advanced_bully/records.hpp"
 #include "core/groups/founding.hpp"
+#include "core/leadership/token_agent.hpp"
 #include "core/wire/codec.hpp"
 #include "net/storage/folder.hpp"
 #include "net/true_random.hpp"
@@ -16,7 +17,10 @@ namespace lockstep::ctl {
 namespace {
 
 // More than any cluster does. After a century the numbers are still exact in JSON.
-constexpr std::uint64_t entries_a_second = 1'000'000, terms_a_second = 10, epochs_a_second = 1;
+constexpr std::uint64_t entries_a_second = 1'000'000, terms_a_second = 10;
+// A member that is cut off uses up an epoch in each election.answer_timeout, and may have done so
+// for weeks before the old state. It takes the others along when it returns.
+constexpr std::uint64_t epochs_a_second = 100, unseen_epochs = 5'000'000;
 constexpr std::int64_t clocks_apart = 3600;  // seconds
 
 std::uint64_t seconds_since(const Origin& old) {
@@ -55,6 +59,10 @@ void NewCluster::add(std::vector<kv::Saved>&& part, const std::set<kv::LeaseId>&
   // Keys without a stamp get this revision. Older backups of sharded clusters have no stamps.
   for (kv::Saved& saved : part) {
     if (auto* revisions = std::get_if<kv::SavedRevisions>(&saved)) revisions->since = old_.index;
+    if (const auto* fences = std::get_if<kv::Fences>(&saved)) {
+      const kv::Granted latest = fences->granted(leadership::election_issuer);
+      if (latest.holder != nobody) note_epoch(latest.newest.epoch);
+    }
   }
   write(records_.add(std::move(part), kept_leases));
 }
@@ -82,40 +90,33 @@ void NewCluster::add_audit(const std::vector<audit::Record>& part) {
   audit_->append(events);
 }
 
-// The lost members may have reached later Lamport times and epochs than this folder has.
-void NewCluster::advance_services() {
-  if (messages_.recovered_count() > 0) {
-    std::uint64_t bound = 0;
-    node::for_each_record<lamport::Record>(messages_, [&](auto, const lamport::Record& record) {
-      if (const auto* clock = std::get_if<lamport::ClockBound>(&record))
-        bound = std::max(bound, clock->bound.value());
-      if (const auto* summary = std::get_if<lamport::Summary>(&record))
-        bound = std::max(bound, summary->bound.value());
-    });
-    const lamport::LamportTime later(bound + elapsed_seconds_ * entries_a_second);
-    disk_.begin_format_2();
-    append_record(messages_, lamport::Record(lamport::ClockBound{later}));
+// The lost members may have reached later Lamport times than the survivors have.
+void NewCluster::add_services(SurvivingServices&& services) {
+  constexpr std::uint64_t batch_bytes = std::uint64_t{1024} * 1024;
+  if (services.epoch) note_epoch(*services.epoch);
+  if (!services.messages) return;
+  disk_.begin_format_2();
+  std::uint64_t flushed = messages_.bytes_so_far();
+  for (const lamport::Record& record : services.messages->take_records()) {
+    append_record(messages_, record);
+    if (messages_.bytes_so_far() < flushed + batch_bytes) continue;
+    flushed = messages_.bytes_so_far();
+    flush();
   }
-  if (election_.recovered_count() > 0) {
-    std::uint64_t epoch = 0;
-    node::for_each_record<advanced_bully::Record>(election_, [&](auto, const auto& record) {
-      if (const auto* ruled = std::get_if<advanced_bully::Ruled>(&record))
-        epoch = std::max(epoch, ruled->epoch.value());
-    });
-    const Epoch later(epoch + elapsed_seconds_ * epochs_a_second);
-    disk_.begin_format_2();
-    append_record(election_, advanced_bully::Record(advanced_bully::Ruled{later, member_}));
-  }
+  const lamport::LamportTime later(services.messages->bound().value() +
+                                   elapsed_seconds_ * entries_a_second);
+  append_record(messages_, lamport::Record(lamport::ClockBound{later}));
 }
 
+void NewCluster::note_epoch(Epoch epoch) { epoch_ = std::max(epoch_.value_or(Epoch()), epoch); }
+
 void NewCluster::finish() {
-  advance_services();
-  if (audit_) {
-    const audit::Trail& trail = audit_->trail();
-    const Epoch epoch(trail.state().epoch.value() + elapsed_seconds_ * epochs_a_second);
+  if (audit_) note_epoch(audit_->trail().state().epoch);
+  if (epoch_) {
+    const Epoch later(epoch_->value() + unseen_epochs + elapsed_seconds_ * epochs_a_second);
     disk_.begin_format_2();
-    append_record(election_, advanced_bully::Record(trail.snapshot()));
-    append_record(election_, advanced_bully::Record(advanced_bully::Ruled{epoch, member_}));
+    if (audit_) append_record(election_, advanced_bully::Record(audit_->trail().snapshot()));
+    append_record(election_, advanced_bully::Record(advanced_bully::Ruled{later, member_}));
   }
   append_record(store_, records_.finish());
   drop_groups();

@@ -18,6 +18,7 @@
 #include "net/storage/shared_log.hpp"
 #include "node/cmd/lockstepctl/backup_file.hpp"
 #include "node/cmd/lockstepctl/quiet_log.hpp"
+#include "node/cmd/lockstepctl/surviving_services.hpp"
 #include "node/services/election/audit/database.hpp"
 #include "node/services/kinds.hpp"
 
@@ -34,13 +35,15 @@ class NewCluster {
   // These two are for an empty folder.
   void add_messages(std::vector<lamport::Record>&& part);
   void add_audit(const std::vector<audit::Record>& part);
+  // This is for a survivor's folder.
+  void add_services(SurvivingServices&& services);
   void finish();
 
  private:
   void write(const raft::Record& record);
   void flush();
   [[nodiscard]] net::MachineLog& open(node::ServiceId service);
-  void advance_services();
+  void note_epoch(Epoch epoch);
   void drop_groups();
 
   std::string folder_;
@@ -54,6 +57,7 @@ class NewCluster {
   net::MachineLog& messages_ = open(node::ServiceId::messages);
   net::MachineLog& groups_ = open(node::ServiceId::groups);
   std::optional<node::AuditDatabase> audit_;
+  std::optional<Epoch> epoch_;  // the old election's highest that is known
   kv::Refounding records_;
 };
 

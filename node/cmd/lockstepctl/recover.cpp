@@ -103,7 +103,8 @@ bool report_groups(const SurvivingGroups& replicas) {
   return false;
 }
 
-void found_anew(const Survivor& from, kv::Store& store, SurvivingGroups& replicas) {
+void found_anew(const Survivor& from, kv::Store& store, SurvivingGroups& replicas,
+                SurvivingServices&& services) {
   constexpr std::size_t part_bytes = 1 << 20;
   constexpr auto purpose = kv::Store::for_backup;
   struct stat folder {};  // changed when a segment was made, so before the last write
@@ -120,6 +121,7 @@ void found_anew(const Survivor& from, kv::Store& store, SurvivingGroups& replica
     cluster.add(std::move(part));
   }
   replicas.read_keys([&](std::vector<kv::Saved>&& part) { cluster.add(std::move(part)); });
+  cluster.add_services(std::move(services));
   try {
     cluster.finish();
   } catch (const std::runtime_error& error) {
@@ -162,6 +164,10 @@ int recover(const RecoverWords& words) {
         "entry are lost; pass --committed to find out how many\n",
         newest.log.node, last);
   }
+  SurvivingServices services = read_services(newest.folder, words.folders);
+  if (services.messages && services.messages->added_entries() > 0)
+    fmt::print("Member {} gets {} messages from the other data directories\n", newest.log.node,
+               services.messages->added_entries());
   if (!words.yes) {
     fmt::print(
         "Nothing was changed. With --yes, member {} becomes a new single-node cluster with a new "
@@ -170,7 +176,7 @@ int recover(const RecoverWords& words) {
     return exit_ok;
   }
   try {
-    found_anew(newest, store, replicas);
+    found_anew(newest, store, replicas, std::move(services));
   } catch (const Stop&) {
     throw;
   } catch (const std::runtime_error& error) {
