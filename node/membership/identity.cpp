@@ -39,12 +39,13 @@ bool is_of_older_copy(const Start& known, const Start& shown) {
   if (known.folder != shown.folder || known.marks.empty()) return false;
   if (shown.number < known.number) return true;
   const std::uint64_t since = shown.number - known.number;
-  return since < shown.marks.size() && shown.marks[since] != known.marks.front();
+  if (since >= shown.marks.size()) return known.marks.size() > 1;
+  return shown.marks[since] != known.marks.front();
 }
 
 Identity::Identity(net::Files& files, const std::string& folder, std::uint32_t log,
                    bool has_records, net::Log& to, Duration silence)
-    : files_(files), folder_(folder) {
+    : files_(files), log_(to), folder_(folder) {
   try {
     state_ = read(log, has_records);
   } catch (const net::FileError& error) {
@@ -55,21 +56,38 @@ Identity::Identity(net::Files& files, const std::string& folder, std::uint32_t l
             {{"for", to_text(state_.silence)}});
     std::this_thread::sleep_for(std::chrono::nanoseconds(state_.silence.ns()));
   }
+  State begun = state_;
+  begun.silence = silence;
+  ++begun.start.number;
+  auto& marks = begun.start.marks;
+  marks.insert(marks.begin(), static_cast<std::uint32_t>(net::true_random()));
+  if (marks.size() > kept_marks) marks.resize(kept_marks);
+  State written = begun;
+  if (state_.start.number > 0) written.start = state_.start;
+  if (!try_to_write(written)) return;
+  if (written.start != begun.start) previous_ = written.start;
+  state_ = std::move(begun);
+}
+
+bool Identity::try_to_write(const State& state) {
   try {
-    State counted = state_;
-    counted.silence = silence;
-    ++counted.start.number;
-    auto& marks = counted.start.marks;
-    marks.insert(marks.begin(), static_cast<std::uint32_t>(net::true_random()));
-    if (marks.size() > kept_marks) marks.resize(kept_marks);
-    write(counted);
-    state_ = std::move(counted);
+    write(state);
+    return true;
   } catch (const net::FileError& error) {
     if (!net::storage::may_pass(error)) throw failure(error);
-    to.warning(
+    log_.warning(
         "cannot record this start, so an outdated copy of the data directory may go undetected",
         {{"reason", error.what()}});
+    return false;
   }
+}
+
+void Identity::record_start() {
+  if (!previous_) return;
+  const std::lock_guard lock(mutex_);
+  if (!try_to_write(state_)) state_.start = *previous_;
+  previous_.reset();
+  if (unsaved_) unsaved_ = state_;
 }
 
 Identity::State Identity::read(std::uint32_t log, bool has_records) const {
@@ -140,8 +158,25 @@ void Identity::remember(NodeId peer, const Start& start) {
   Start latest = start;
   latest.marks.resize(std::min<std::size_t>(latest.marks.size(), 1));
   const auto [known, first] = state_.peers.try_emplace(peer);
-  if (known->second == latest) return;
+  const Start& before = known->second;
+  if (before.folder == latest.folder && before.marks.size() > 1 && !latest.marks.empty())
+    latest.marks.push_back(before.marks[1]);
+  if (before == latest) return;
   known->second = std::move(latest);
+  save_later();
+}
+
+bool Identity::refuses(NodeId peer, const Start& start) {
+  const auto known = state_.peers.find(peer);
+  if (known == state_.peers.end() || !is_of_older_copy(known->second, start)) return false;
+  if (known->second.marks.size() == 1) {
+    known->second.marks.push_back(start.marks.empty() ? 0 : start.marks.front());
+    save_later();
+  }
+  return true;
+}
+
+void Identity::save_later() {
   const std::lock_guard lock(mutex_);
   unsaved_ = state_;
 }

@@ -40,12 +40,13 @@ struct Start {
 inline constexpr std::size_t kept_marks = 16;
 
 // Whether `shown` is a start of a copy that was made before `known`, or beside it: its past is
-// another one. What happened more than kept_marks starts ago nobody can tell.
+// another one. Beyond kept_marks starts that cannot be checked, and `shown` then counts as a copy
+// only if a copy has been refused before, which `known` records as a second mark.
 [[nodiscard]] bool is_of_older_copy(const Start& known, const Start& shown);
 
 class Identity {
  public:
-  // `log`: its salt; `has_records`: it was not empty when it was opened. Counts a start; on a full
+  // `log`: its salt; `has_records`: it was not empty when it was opened. Begins a start; on a full
   // disk with a warning and not at all. Throws net::StorageFailed, and net::LogDamaged where the
   // file is none of ours.
   //
@@ -55,6 +56,10 @@ class Identity {
            net::Log& to, Duration silence = {});
 
   [[nodiscard]] const Start& start() const { return state_.start; }
+  // Call this before start() is shown to a peer. Other starts are not counted, so that a node which
+  // restarts alone does not push out the marks that its peers know. On a full disk, start() becomes
+  // the previous one. Throws net::StorageFailed.
+  void record_start();
   // The next start knows of so much: no more may be promised.
   [[nodiscard]] Duration silence() const { return state_.silence; }
   // Until the log names the members, they are those of the configuration.
@@ -67,6 +72,8 @@ class Identity {
 
   [[nodiscard]] const Start* latest_of(NodeId peer) const;
   void remember(NodeId peer, const Start& start);
+  // Whether that start of the peer is of an older copy. If so, the refusal is remembered.
+  bool refuses(NodeId peer, const Start& start);
   // Writes what was remembered since, if anything; a full disk gets it later. Throws
   // net::StorageFailed.
   void save();
@@ -76,16 +83,20 @@ class Identity {
     Start start;
     bool listed = false, older = false;
     Duration silence;
-    std::map<NodeId, Start> peers;  // one mark each
+    std::map<NodeId, Start> peers;  // one mark each, and then that of a refused copy
   };
 
   [[nodiscard]] static std::string text_of(const State& state);
   [[nodiscard]] State read(std::uint32_t log, bool has_records) const;
   void write(const State& state);
+  [[nodiscard]] bool try_to_write(const State& state);  // false: the disk is full
+  void save_later();
 
   net::Files& files_;
+  net::Log& log_;
   const std::string folder_;
-  State state_;  // of the owner's thread
+  State state_;                    // of the owner's thread
+  std::optional<Start> previous_;  // what the file has until record_start()
   std::mutex mutex_;
   std::optional<State> unsaved_;
 };

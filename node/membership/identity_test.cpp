@@ -15,6 +15,13 @@ Start start_of(std::uint64_t folder, std::uint64_t number, std::vector<std::uint
   return {raft::FolderId(folder), number, std::move(marks)};
 }
 
+// A start in which the node meets a peer.
+Start shown_start(net::Files& files, net::Log& log) {
+  Identity identity(files, "data", 77, false, log);
+  identity.record_start();
+  return identity.start();
+}
+
 TEST_CASE("a start on an older copy is known by its past") {
   const Start known = start_of(7, 5, {50});
   CHECK_FALSE(is_of_older_copy(known, start_of(7, 5, {50, 40})));      // the same start
@@ -36,13 +43,58 @@ TEST_CASE("starts are counted and marked, and belong to one log") {
   CHECK(first.marks.size() == 1);
   Start last = first;
   for (std::uint64_t number = 2; number <= 40; ++number) {
-    const Start next = Identity(files, "data", 77, false, log).start();
+    const Start next = shown_start(files, log);
     CHECK(next.number == number);
     CHECK_FALSE(is_of_older_copy(last, next));
     last = next;
   }
   CHECK(last.marks.size() == kept_marks);
   CHECK(Identity(files, "data", 78, false, log).start().number == 1);
+}
+
+TEST_CASE("starts that meet no peer push out no mark") {
+  FaultyFiles files;
+  Warnings log;
+  const Start first = shown_start(files, log);
+  for (std::size_t start = 0; start < 2 * kept_marks; ++start) {
+    const Identity alone(files, "data", 77, false, log);
+  }
+  const Start next = shown_start(files, log);
+  CHECK(next.number == 2);
+  CHECK(next.marks.back() == first.marks.front());
+}
+
+TEST_CASE("a start that cannot be recorded is not shown") {
+  FaultyFiles files;
+  Warnings log;
+  const Start first = shown_start(files, log);
+  Identity identity(files, "data", 77, false, log);
+  files.error = ENOSPC;
+  files.fail_at = files.calls + 1;
+  files.fail_for_good = true;
+  identity.record_start();
+  CHECK(identity.start() == first);
+}
+
+TEST_CASE("a refused copy stays refused, however often it starts") {
+  FaultyFiles files;
+  Warnings log;
+  const NodeId peer(2);
+  const Start much_later = start_of(9, 90, {901, 891});
+  {
+    Identity identity(files, "data", 77, false, log);
+    identity.remember(peer, start_of(9, 3, {30}));
+    CHECK_FALSE(identity.refuses(peer, much_later));
+    CHECK(identity.refuses(peer, start_of(9, 3, {31})));
+    identity.save();
+  }
+  Identity identity(files, "data", 77, false, log);
+  CHECK(identity.refuses(peer, much_later));
+  CHECK_FALSE(identity.refuses(peer, start_of(9, 4, {40, 30})));  // the original returns
+  identity.remember(peer, start_of(9, 4, {40, 30}));
+  CHECK(identity.refuses(peer, much_later));
+  identity.remember(peer, start_of(10, 1, {10}));  // an empty directory
+  CHECK_FALSE(identity.refuses(peer, start_of(10, 90, {900})));
 }
 
 TEST_CASE("who goes by a list does so after a crash, and remembers whom it met") {
@@ -96,10 +148,10 @@ TEST_CASE("whatever a crash leaves is an identity") {
     files.random = Random(seed);
     Warnings log;
     { const Identity identity(files, "data", 77, false, log); }
-    files.fail_at = files.calls + 1 + seed % 7;
+    files.fail_at = files.calls + 1 + seed % 14;
     files.fail_for_good = true;
     try {
-      const Identity identity(files, "data", 77, false, log);
+      shown_start(files, log);
     } catch (const net::StorageFailed&) {
     }
     files.fail_at = 0;

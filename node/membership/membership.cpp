@@ -113,6 +113,7 @@ void Membership::configured(const raft::Raft& raft) {
 }
 
 std::string Membership::own_peer_info(const raft::Raft& raft) const {
+  identity_.record_start();
   PeerInfo peer_info;
   peer_info.cluster = raft.configuration().cluster;
   peer_info.configured = raft.configured_at();
@@ -153,7 +154,7 @@ std::optional<std::string> Membership::judge(const raft::Raft& raft, NodeId from
         "lockstepctl members add printed, or add it again to get a new key",
         from.value());
   const Start* const known = identity_.latest_of(from);
-  if (known != nullptr && is_of_older_copy(*known, peer_info->start))
+  if (identity_.refuses(from, peer_info->start))
     return fmt::format(
         "node {} runs on an older copy of its data directory, or on a second one, and has lost its "
         "later votes and log entries; start it with an empty data directory so that it copies the "

@@ -141,6 +141,13 @@ class Directories(Served):
         self.up(2)
         self.await_excluded(2, "an older copy")
 
+    def test_an_older_copy_that_keeps_restarting(self):
+        self.test_an_older_copy()
+        for _ in range(17):
+            self.down(2)
+            self.up(2)
+            self.await_excluded(2, "an older copy")
+
     def test_a_directory_of_another_cluster(self):
         self.create(1, 2, 3)
         self.down(1, 2, 3)

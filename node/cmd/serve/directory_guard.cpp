@@ -58,7 +58,8 @@ DirectoryCard DirectoryGuard::own_card() const {
 }
 
 // A node cannot tell by itself that its directory is retired.
-std::string DirectoryGuard::introduction() const {
+std::string DirectoryGuard::introduction() {
+  identity_.record_start();
   constexpr std::size_t most_retired = 64;  // more do not fit
   std::vector<FolderId> retired(returned_.begin(), returned_.end());
   for (const std::uint64_t id : members_.retired()) {
@@ -69,6 +70,7 @@ std::string DirectoryGuard::introduction() const {
 }
 
 std::string DirectoryGuard::judge(NodeId peer, const std::string& introduction) {
+  identity_.record_start();
   const auto other_members = [&] {
     return fmt::format(
         "node {} has another member list than node {}, which has {}; give all nodes the list with "
@@ -83,6 +85,7 @@ std::string DirectoryGuard::judge(NodeId peer, const std::string& introduction) 
   auto card = wire::decode<DirectoryCard>(introduction);
   if (!card || card->member != peer || card->start.folder == FolderId())
     return "it does not describe itself as a generic node; check the addresses in --members";
+  if (identity_.refuses(peer, card->start)) identity_.save();
   const DirectoryCard own = own_card();
   const bool is_retired = std::ranges::count(take_retired(*card, nodes_), own.start.folder) > 0;
   if (members_.is_retired(card->start.folder.value())) returned_.insert(card->start.folder);

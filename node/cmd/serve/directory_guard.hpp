@@ -21,7 +21,7 @@ class DirectoryGuard {
   DirectoryGuard(const sim::Scenario& scenario, NodeId self, const std::string& directory,
                  const RecordStore& records, std::vector<FolderId> replaces, net::Log& log);
 
-  [[nodiscard]] std::string introduction() const;
+  [[nodiscard]] std::string introduction();  // throws net::StorageFailed
   // Why the peer is refused, or an empty string. An accepted peer is on disk when this returns.
   // The introduction of an older version is empty. Throws net::StorageFailed.
   [[nodiscard]] std::string judge(NodeId peer, const std::string& introduction);
