@@ -6,6 +6,7 @@
 #include <chrono>
 #include <utility>
 
+#include "node/api/conditions.hpp"
 #include "node/api/event_source.hpp"
 #include "node/config/json.hpp"
 #include "node/services/answers.hpp"
@@ -226,6 +227,8 @@ void Api::let_in(const Route& route, Request&& request, const net::HttpAnswer& a
 void Api::serve(const Route& route, Request& request, const net::HttpAnswer& answer,
                 const Admission& admission, bool is_current) {
   if (admission.verdict != Admission::Verdict::pass) return answer(admission.refusal);
+  if (const std::string reason = refusal_of_conditions(request, route.conditions); !reason.empty())
+    return answer(refused(400, reason));
   // A client that is sent on leaves its token behind.
   if (route.caller != Caller::admin && authenticator_.is_closed())
     request.query.emplace_back("forward", "1");

@@ -170,6 +170,9 @@ class Api final : public Streams {
   [[nodiscard]] std::size_t large_bytes_read(const kv::Operation& operation) const;
   void read_locally(kv::Operation read, const Exchange& exchange, bool may_be_stale, Show show);
   void run(kv::Operation&& operation, const net::HttpAnswer& answer, Show show);
+  // `once` is the request's Idempotency-Key, or null.
+  void run_write(kv::Operation&& operation, const std::string* once, const net::HttpAnswer& answer,
+                 Show show);
   void run_once(kv::ClientRequest request, const net::HttpAnswer& answer, Show show);
   void record(bool read, Instant begun);
   // That of its header, if it has one. False: it was refused.
@@ -205,7 +208,8 @@ class Api final : public Streams {
   [[nodiscard]] bool lacks_level(const Exchange& exchange) const;
   [[nodiscard]] ElectionService* election_for(const Exchange& exchange) const;
   void show_guarded(const Exchange& exchange, std::function<net::HttpResponse()> show);
-  void run_guarded(kv::Guard guard, const net::HttpAnswer& answer);
+  void run_guarded(kv::Guard guard, const std::optional<std::string>& once,
+                   const net::HttpAnswer& answer);
 
   // groups_handlers.cpp
   [[nodiscard]] bool lacks_map(const Exchange& exchange);

@@ -5,9 +5,11 @@
 #include <utility>
 
 #include "node/api/api.hpp"
+#include "node/api/conditions.hpp"
 #include "node/api/fencing_header.hpp"
 #include "node/api/responses.hpp"
 #include "node/config/json_bytes.hpp"
+#include "node/config/value.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -34,6 +36,20 @@ bool is_repeatable(const kv::Operation& operation) {
          std::holds_alternative<kv::Delete>(operation);
 }
 
+// `json` is a batch, or a write in it. Only a cas has a condition.
+std::optional<net::HttpResponse> refusal_of_fields(const Json& json, bool is_cas) {
+  for (const auto& field : json.items()) {
+    const std::string& name = field.key();
+    const bool is_checked = is_cas && (name == "expected" || name == "expected_base64" ||
+                                       name == "cas" || name == "cas_base64");
+    if (!is_checked && is_condition_name(name))
+      return refused(400, fmt::format("the field {} looks like a condition, which a batch does not "
+                                      "check there, so nothing was done; use cas, or a transaction",
+                                      in_quotes(name)));
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 struct Api::Batch {
@@ -54,6 +70,7 @@ void Api::run_batch(Exchange& exchange) {
   Json json = json_of_client(std::exchange(exchange.request.body, {}));
   if (!json.is_object() || !json.contains("operations") || !json["operations"].is_array())
     return exchange.answer(refused(400, R"(a batch is {"operations":[…]})"));
+  if (auto no = refusal_of_fields(json, false)) return exchange.answer(*std::move(no));
   std::optional<kv::Fence> fence;
   if (!takes_fence(exchange, fence)) return;
   check_batch(std::make_shared<Batch>(Batch{exchange.request, exchange.answer, exchange.by, fence,
@@ -72,7 +89,12 @@ bool Api::pauses(const std::shared_ptr<Batch>& batch,
 
 std::optional<net::HttpResponse> Api::take_operation(Batch& batch) {
   const std::size_t place = batch.operations.size();
-  auto operation = operation_of(std::exchange(batch.asked[place], nullptr));
+  const Json asked = std::exchange(batch.asked[place], nullptr);
+  auto operation = operation_of(asked);
+  if (operation && !kv::is_read(*operation)) {
+    if (auto no = refusal_of_fields(asked, std::holds_alternative<kv::CompareAndSet>(*operation)))
+      return no;
+  }
   if (!operation || key_in(*operation).empty() || key_in(*operation).size() > kv::longest_key)
     return refused(400, fmt::format("operations[{}] {}; nothing of the batch was done", place,
                                     operation ? fmt::format("has none: a key has 1 to {} bytes",

@@ -116,7 +116,7 @@ net::HttpAnswer Forwarder::wrap(const net::HttpRequest& request, net::HttpAnswer
                      net::origin_form(request.target),
                      {{forwarded_header, "1"}, {"connection", "close"}},
                      request.body};
-  for (const char* name : {"authorization", "fencing-token", "traceparent"}) {
+  for (const char* name : {"authorization", "fencing-token", "idempotency-key", "traceparent"}) {
     if (const std::string* value = request.header(name)) call.headers.emplace_back(name, *value);
   }
   return net::HttpAnswer(

@@ -58,6 +58,23 @@ Json guarded_list(const kv::Replica& store, const std::string& prefix, const std
       {"values", std::move(listed)}, {"more", has_more()}, {"not_taken_over", std::move(awaited)}};
 }
 
+// A client that reads here next expects its write, so a success waits until it is applied here. The
+// write is done even if this member does not get that far.
+class AppliedAnswer final : public net::HttpAnswer::Sink {
+ public:
+  AppliedAnswer(const StoreDriver& driver, FollowerReads& reads, net::HttpAnswer answer)
+      : driver_(driver), reads_(reads), answer_(std::move(answer)) {}
+  void send(net::HttpResponse&& response) override {
+    if (driver_.leads() || response.status != 200) return answer_(std::move(response));
+    reads_.wait([answer = answer_, done = std::move(response)](bool) { answer(done); });
+  }
+
+ private:
+  const StoreDriver& driver_;
+  FollowerReads& reads_;
+  net::HttpAnswer answer_;
+};
+
 }  // namespace
 
 bool Api::lacks_level(const Exchange& exchange) const {
@@ -141,7 +158,9 @@ void Api::write_guarded(Exchange& exchange) {
                  most)));
   std::optional<kv::Fence> brought;
   const bool deletes = request.method == "DELETE";
-  if (!takes_fence(exchange, brought) || (deletes && lacks_level(exchange))) return;
+  std::optional<std::string> once;
+  if (const std::string* const key = request.header("idempotency-key")) once = *key;
+  if (!takes_fence(exchange, brought) || ((deletes || once) && lacks_level(exchange))) return;
   if (!leadership::store_guards(driver_.raft()))
     return part->api().act(exchange.name, request, answer);
   // Any other member with a full disk names the leader.
@@ -158,7 +177,7 @@ void Api::write_guarded(Exchange& exchange) {
         if (const auto own = leadership_->fence()) {
           guard.fence = brought.value_or(*own);
           const std::string full = memory_.admit(guard);
-          full.empty() ? run_guarded(std::move(guard), answer) : answer(refused(507, full));
+          full.empty() ? run_guarded(std::move(guard), once, answer) : answer(refused(507, full));
         } else if (election.role() != advanced_bully::RoleName::coordinator) {
           answer(part->api().elsewhere(election.leader(), target));
         } else if (!election.may_act(part->election().now())) {
@@ -177,13 +196,14 @@ void Api::hand_over(Exchange& exchange) {
     part->api().hand_over(forwarder_.wrap(exchange.request, exchange.answer));
 }
 
-void Api::run_guarded(kv::Guard guard, const net::HttpAnswer& answer) {
-  submit(std::move(guard), [this, answer](const kv::ClientReply& reply) {
-    if (driver_.leads() || !std::holds_alternative<kv::Finished>(reply))
-      return answer(response_of(reply));
-    // Who reads here next expects its write. That is done even if this member does not get so far.
-    reads_.wait([answer, reply](bool) { answer(response_of(reply)); });
-  });
+void Api::run_guarded(kv::Guard guard, const std::optional<std::string>& once,
+                      const net::HttpAnswer& answer) {
+  const net::HttpAnswer when_applied(std::make_shared<AppliedAnswer>(driver_, reads_, answer));
+  if (once)
+    return run_write(std::move(guard), &*once, when_applied,
+                     [](kv::Result result) { return response_of(std::move(result)); });
+  submit(std::move(guard),
+         [when_applied](const kv::ClientReply& reply) { when_applied(response_of(reply)); });
 }
 
 }  // namespace lockstep::node

@@ -231,7 +231,11 @@ void Api::route(kv::Operation&& operation, Exchange& exchange, Show show) {
   if (go_elsewhere(exchange) || !takes_fence(exchange, fence)) return;
   if (fence) operation = fenced(std::move(operation), *fence);
   if (tracing_ != nullptr) tracing_->follow_write(request, show);
-  const auto* once = request.header("idempotency-key");
+  run_write(std::move(operation), request.header("idempotency-key"), answer, std::move(show));
+}
+
+void Api::run_write(kv::Operation&& operation, const std::string* once,
+                    const net::HttpAnswer& answer, Show show) {
   if (once == nullptr) return run(std::move(operation), answer, std::move(show));
   const auto parsed = parse_idempotency_key(*once);
   if (!parsed)

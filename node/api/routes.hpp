@@ -72,6 +72,7 @@ struct Route {
   std::string_view text;   // what it does, for people
   Handler handler;
   std::string_view parameters = {};  // of its query, with a space between two
+  std::string_view conditions = {};  // that a write honours; others are refused (conditions.hpp)
 };
 inline constexpr std::size_t no_body = 0, any_body = SIZE_MAX;
 inline constexpr const char* events_stream = "/v1/events/stream";  // a WebSocket

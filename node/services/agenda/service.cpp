@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/base/sha256.hpp"
+#include "node/api/conditions.hpp"
 #include "node/config/json_bytes.hpp"
 #include "node/services/agenda/handlers.hpp"
 #include "node/services/agenda/page.hpp"
@@ -131,7 +132,13 @@ const Route& route_of(RequestContext& context) {
   std::string others;
   for (const Route& route : routes) {
     if (!fits(route.path, request.path, context.names)) continue;
-    if (route.method == (request.method == "HEAD" ? "GET" : request.method)) return route;
+    if (route.method == (request.method == "HEAD" ? "GET" : request.method)) {
+      if (const std::string header = node::unchecked_header(request, ""); !header.empty())
+        throw ApiError(400, "malformed",
+                       "this call does not check the header " + header +
+                           ", so nothing was done; omit it, or use CalDAV");
+      return route;
+    }
     others.append(others.empty() ? "" : ", ").append(route.method);
     if (route.method == "GET") others += ", HEAD";
   }
