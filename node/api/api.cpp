@@ -263,6 +263,7 @@ void Api::retire() {
 void Api::post_message(Exchange& exchange) {
   auto* const hosted = services_.find<MessagesService>();
   if (hosted == nullptr) return exchange.answer(missing_service(ServiceId::messages));
+  if (is_removed(exchange)) return;
   hosted->api().post(exchange.request, exchange.answer,
                      memory_.refusal_of_post(exchange.request.body.size()));
 }

@@ -144,6 +144,7 @@ std::string Api::status_json() const {
     const auto service = static_cast<ServiceId>(place);
     json[std::string(name_of(service))] = services_.find(service) != nullptr;
   }
+  if (driver_.is_shut_out()) json["left"] = true;
   if (config_.listen_agenda) json["agenda"] = text_of(*config_.listen_agenda);
   if (is_behind_balancer(config_)) json["balancer"] = config_.advertise.all;
   service().add_status(json);

@@ -39,6 +39,7 @@ std::optional<Status> read_status(const Json& json) {
   status.role = json.at("role").get<std::string>();
   status.term = json.at("term").get<std::uint64_t>();
   if (!json.at("leader").is_null()) status.leader = json.at("leader").get<std::uint32_t>();
+  status.has_left = json.value("left", false);
   if (json.contains("leaders")) status.leaders = read_leaders(json.at("leaders"));
   const Json& log = json.at("log");
   status.last = log.at("last").get<std::uint64_t>();
@@ -82,6 +83,72 @@ bool may_be_unlisted(const std::vector<Place>& places, const std::vector<Answer>
   return !list || (answered.size() < list->places.size() && !list->has_all(silent));
 }
 
+// A server that has answered at `asked`.
+struct Responder {
+  Place asked;
+  Status status;
+  node::MemberList list;
+};
+
+struct StatusRound {
+  std::vector<Responder> responders;
+  std::vector<Place> silent;
+  std::vector<Answer> answers;
+};
+
+StatusRound ask_for_statuses(const Common& common, const std::vector<Place>& places,
+                             Duration for_unlisted) {
+  std::vector<Question> questions;
+  for (const Place& place : places) questions.push_back({.place = place, .target = "/v1/status"});
+  StatusRound round;
+  round.answers = ask(questions, common.timeout, [&](const std::vector<Answer>& so_far) {
+    return may_be_unlisted(places, so_far) ? std::max(patience, for_unlisted) : patience;
+  });
+  for (std::size_t i = 0; i < places.size(); ++i) {
+    const Answer& answer = round.answers[i];
+    if (answer.status == 0) round.silent.push_back(places[i]);
+    auto status = answer.status == 200 ? parse_status(answer.body) : std::nullopt;
+    auto list = node::read_member_list(places[i], answer.body);
+    if (status && list)
+      round.responders.push_back({places[i], *std::move(status), *std::move(list)});
+  }
+  return round;
+}
+
+void expect_one_cluster(const std::vector<Responder>& responders) {
+  const Responder& first = responders.front();
+  for (const Responder& one : responders) {
+    if (one.status.cluster == first.status.cluster) continue;
+    throw Stop(exit_usage, fmt::format("{} belongs to cluster \"{}\" and {} to \"{}\"; name the "
+                                       "servers of one cluster",
+                                       first.asked.text(), first.status.cluster, one.asked.text(),
+                                       one.status.cluster));
+  }
+}
+
+// A member that was down during its removal does not know of it, but a later log no longer lists
+// it.
+bool has_left(const Responder& one, const std::vector<Responder>& all) {
+  const auto omits_it = [&](const Responder& other) {
+    return other.status.leader && other.status.commit > one.status.commit &&
+           std::ranges::count(other.status.members, one.status.id, &Status::Member::id) == 0;
+  };
+  return one.status.has_left || std::ranges::any_of(all, omits_it);
+}
+
+// The members that answer at the addresses which a former member knows.
+std::vector<Responder> successors_of(const Common& common, const Responder& former) {
+  std::vector<Place> places;
+  for (const auto& [id, place] : former.list.places) {
+    if (id != former.list.self) places.push_back(place);
+  }
+  std::vector<Responder> found = ask_for_statuses(common, places, Duration()).responders;
+  std::erase_if(found, [&](const Responder& one) {
+    return one.status.has_left || one.status.cluster != former.status.cluster;
+  });
+  return found;
+}
+
 }  // namespace
 
 std::optional<Status> parse_status(const std::string& json) {
@@ -102,46 +169,49 @@ std::vector<Place> parse_places(const Common& common, const std::string& text) {
   }
 }
 
-std::vector<Known> discover(const Common& common, Duration for_unlisted) {
-  const std::vector<Place> places = parse_places(common, common.servers);
-  std::vector<Question> questions;
-  for (const Place& place : places) questions.push_back({.place = place, .target = "/v1/status"});
-  const std::vector<Answer> answers =
-      ask(questions, common.timeout, [&](const std::vector<Answer>& so_far) {
-        return may_be_unlisted(places, so_far) ? std::max(patience, for_unlisted) : patience;
-      });
+Servers find_servers(const Common& common, Duration for_unlisted) {
+  std::vector<Place> places = parse_places(common, common.servers);
+  const StatusRound round = ask_for_statuses(common, places, for_unlisted);
+  if (round.responders.empty()) nobody_answers(places, round.answers);
+  expect_one_cluster(round.responders);
+
+  Servers found;
+  std::vector<Responder> current;
+  for (const Responder& one : round.responders) {
+    if (has_left(one, round.responders))
+      found.former.push_back({one.status.id, one.asked, true});
+    else
+      current.push_back(one);
+  }
+  if (current.empty()) current = successors_of(common, round.responders.front());
+  if (current.empty()) {
+    current = round.responders;
+    found.former.clear();
+  }
+  for (const Known& former : found.former) std::erase(places, former.place);
 
   bool from_outside = false;
-  std::map<std::uint32_t, Place> members;
-  std::map<std::uint32_t, Place> reached;
-  std::optional<std::pair<std::string, Place>> cluster;
-  for (std::size_t i = 0; i < places.size(); ++i) {
-    const auto status = answers[i].status == 200 ? parse_status(answers[i].body) : std::nullopt;
-    const auto list = node::read_member_list(places[i], answers[i].body);
-    if (!status || !list) continue;
-    if (!cluster) cluster = {status->cluster, places[i]};
-    if (cluster->first != status->cluster) {
-      throw Stop(exit_usage, fmt::format("{} belongs to cluster \"{}\" and {} to \"{}\"; name the "
-                                         "servers of one cluster",
-                                         cluster->second.text(), cluster->first, places[i].text(),
-                                         status->cluster));
-    }
-    reached.emplace(status->id, list->own);
-    for (const auto& [id, place] : list->places) members.emplace(id.value(), place);
-    from_outside = from_outside || !list->has_all(places);
+  std::map<std::uint32_t, Known> members;
+  for (const Responder& one : current) {
+    for (const auto& [id, place] : one.list.places)
+      members.try_emplace(id.value(), Known{id.value(), place});
+    from_outside = from_outside || !one.list.has_all(places);
+    if (Known& own = members[one.status.id]; !own.answers)
+      own = {one.status.id, one.list.own, true, false, one.status.leader.has_value()};
   }
-  if (!cluster) nobody_answers(places, answers);
-  for (const auto& [id, place] : reached) members[id] = place;
+  for (auto& [id, member] : members) {
+    member.from_outside = from_outside;
+    found.members.push_back(member);
+  }
+  for (const Place& place : round.silent) {
+    const auto is_there = [&place](const Known& one) { return one.place == place; };
+    if (std::ranges::none_of(found.members, is_there)) found.members.push_back({0, place});
+  }
+  return found;
+}
 
-  std::vector<Known> known;
-  for (const auto& [id, place] : members)
-    known.push_back({id, place, reached.contains(id), from_outside});
-  for (std::size_t i = 0; i < places.size(); ++i) {
-    const bool listed = std::any_of(known.begin(), known.end(),
-                                    [&](const Known& one) { return one.place == places[i]; });
-    if (!listed && answers[i].status == 0) known.push_back({0, places[i]});
-  }
-  return known;
+std::vector<Known> discover(const Common& common, Duration for_unlisted) {
+  return find_servers(common, for_unlisted).members;
 }
 
 std::string reason_in(const Answer& answer) { return node::reason_in(answer.body); }

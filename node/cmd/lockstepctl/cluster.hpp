@@ -36,6 +36,7 @@ struct Status {
   std::string cluster, role;
   std::uint64_t term = 0;
   std::optional<std::uint32_t> leader;
+  bool has_left = false;           // earlier versions do not say
   std::optional<Leaders> leaders;  // of a member that runs an election
   std::uint64_t last = 0, commit = 0, applied = 0;
   double uptime_seconds = 0, sync_p99_ms = 0;
@@ -56,11 +57,19 @@ struct Known {
   bool answers = false;  // it did, there
   // Some given address is not in the member list, so `place` may be unreachable unless it answers.
   bool from_outside = false;
+  bool knows_leader = false;
 };
+
+struct Servers {
+  std::vector<Known> members;  // see discover()
+  std::vector<Known> former;   // still run at a given address, but have left the cluster
+};
+[[nodiscard]] Servers find_servers(const Common& common, Duration for_unlisted = seconds(2));
 
 // All members, ids ascending, then given addresses that belong to none. A server that answers at a
 // given address is used there, other members at the address that the first answer gives. Throws
-// Stop if nobody answers or the servers belong to different clusters.
+// Stop if nobody answers or the servers belong to different clusters. A server that has left the
+// cluster is omitted, unless no other one answers.
 //
 // `for_unlisted`: how long to wait, after the first answer, for given addresses that are not in the
 // member list. Such an address may be the only way to a distant member.

@@ -7,7 +7,11 @@
 namespace lockstep::ctl {
 
 std::vector<Heard> ask_everybody(const Common& common, const std::string& target) {
-  const std::vector<Known> servers = discover(common);
+  return ask_everybody(common, discover(common), target);
+}
+
+std::vector<Heard> ask_everybody(const Common& common, const std::vector<Known>& servers,
+                                 const std::string& target) {
   std::vector<Question> questions;
   for (const Known& server : servers)
     questions.push_back({.place = server.place, .target = target});

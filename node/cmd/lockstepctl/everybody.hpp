@@ -14,6 +14,9 @@ struct Heard {
 };
 // Waits for each at most 2 s: one that is stopped or cut off must not hold up the others' lines.
 [[nodiscard]] std::vector<Heard> ask_everybody(const Common& common, const std::string& target);
+[[nodiscard]] std::vector<Heard> ask_everybody(const Common& common,
+                                               const std::vector<Known>& servers,
+                                               const std::string& target);
 
 [[nodiscard]] std::string name_of(const Known& server);  // its id; "-" for nobody's address
 // What to write of one whose answer tells nothing.

@@ -7,6 +7,7 @@
 #include "clients/cpp/member_list.hpp"
 #include "node/cmd/lockstepctl/everybody.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
+#include "node/cmd/lockstepctl/order.hpp"
 
 namespace lockstep::ctl {
 
@@ -23,6 +24,7 @@ Place files_place(const Common& common, const FilesWords& words) {
     if (answer.status == 200) {
       // Behind a load balancer, all requests of a command must reach the same member.
       const Answer status = ask({.place = place, .target = "/v1/status"}, common.timeout);
+      if (const auto own = parse_status(status.body); own && own->has_left) return anybody(common);
       const auto list = node::read_member_list(place, status.body);
       return list ? list->own : place;
     }

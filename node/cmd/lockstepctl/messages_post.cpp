@@ -64,6 +64,9 @@ int messages_post(const Common& common, const std::string& text) {
   // An address that leads nowhere would use up all the time.
   std::stable_partition(servers.begin(), servers.end(),
                         [](const Known& known) { return known.answers || !known.from_outside; });
+  // So would a member that is cut off.
+  std::stable_partition(servers.begin(), servers.end(),
+                        [](const Known& known) { return known.knows_leader; });
   const std::string name = fresh_name();
   bool unknown = false;
   std::set<std::size_t> full;  // places in `servers`

@@ -161,6 +161,10 @@ Place place_of(const Common& common, const std::string& target) {
 Place anybody(const Common& common) { return anybody(discover(common)); }
 
 Place anybody(const std::vector<Known>& members) {
+  // A member without a leader may be cut off.
+  for (const Known& known : members) {
+    if (known.knows_leader) return known.place;
+  }
   for (const Known& known : members) {
     if (known.answers) return known.place;
   }

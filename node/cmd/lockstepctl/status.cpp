@@ -24,9 +24,9 @@ struct Row {
   std::string why;  // there is none
 };
 
-std::vector<Row> all_rows(const Common& common) {
+std::vector<Row> all_rows(const Common& common, const std::vector<Known>& members) {
   std::vector<Row> rows;
-  for (const Heard& heard : ask_everybody(common, "/v1/status")) {
+  for (const Heard& heard : ask_everybody(common, members, "/v1/status")) {
     Row row{heard.server, std::nullopt, why_nothing(heard.answer)};
     if (heard.answer.status == 200) row.status = parse_status(heard.answer.body);
     if (row.status && row.server.id != 0 && row.status->id != row.server.id) {
@@ -175,7 +175,8 @@ void print_health(nlohmann::json health) {
 }
 
 int status(const Common& common) {
-  const std::vector<Row> rows = all_rows(common);
+  const Servers servers = find_servers(common);
+  const std::vector<Row> rows = all_rows(common, servers.members);
   std::vector<std::string> lines = disagreements(rows);
   std::vector<Status> said;
   for (const Row& row : rows) {
@@ -184,6 +185,10 @@ int status(const Common& common) {
   const Leadership leadership = leadership_of(said);
   if (lines.empty() && !common.json && !leadership.agreed.empty()) lines = {leadership.agreed};
   lines.insert(lines.end(), leadership.disagreements.begin(), leadership.disagreements.end());
+  for (const Known& former : servers.former)
+    lines.push_back(fmt::format(
+        "member {} at {} has left the cluster; stop it, and remove its address from the servers",
+        former.id, former.place.text()));
   const nlohmann::json health = lowest_health(common, rows);
   common.json ? print_json(rows, lines, health) : print_table(rows, lines);
   if (!common.json) print_health(health);
