@@ -13,7 +13,9 @@
 #include "net/driver/alarm.hpp"
 #include "node/cmd/lockstepctl/cluster.hpp"
 #include "node/cmd/lockstepctl/commands.hpp"
+#include "node/cmd/lockstepctl/everybody.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
+#include "node/cmd/lockstepctl/order.hpp"
 #include "node/config/value.hpp"
 
 namespace lockstep::ctl {
@@ -24,6 +26,7 @@ using Stamp = std::pair<std::uint64_t, std::uint64_t>;  // time, node
 
 constexpr auto pause_between_pages = std::chrono::milliseconds(200);
 constexpr std::size_t looked_back = 100;  // messages, for what arrives late
+constexpr Duration quiet_interval = seconds(2);  // after which the other members are asked
 
 std::string stamp_text(Stamp stamp) { return fmt::format("{}.{}", stamp.first, stamp.second); }
 
@@ -37,8 +40,7 @@ struct MessagesPage {
 };
 
 // Throws Stop.
-MessagesPage ask_page(const Common& common, const Place& place, const std::string& query) {
-  const Answer answer = ask({.place = place, .target = "/v1/messages?" + query}, common.timeout);
+MessagesPage page_in(const Place& place, const Answer& answer) {
   if (answer.status == 0) throw Stop(exit_no_server, place.text() + ": " + answer.error);
   if (answer.status != 200) {
     throw Stop(answer.status == 400 ? exit_usage : exit_refused,
@@ -64,6 +66,10 @@ MessagesPage ask_page(const Common& common, const Place& place, const std::strin
   }
 }
 
+MessagesPage ask_page(const Common& common, const Place& place, const std::string& query) {
+  return page_in(place, ask({.place = place, .target = "/v1/messages?" + query}, common.timeout));
+}
+
 void print_message(const Common& common, const Stamp& stamp, const MessageJson& message) {
   if (common.json) {
     fmt::print("{}\n", message.dump());
@@ -85,12 +91,17 @@ void warn_of_missed(const Place& place, const std::string& after) {
              after, place.text());
 }
 
-Place any_server(const Common& common) {
-  const auto servers = discover(common);
-  const auto found = std::find_if(servers.begin(), servers.end(),
-                                  [](const Known& known) { return known.answers; });
-  if (found == servers.end()) throw Stop(exit_no_server, "no server answers");
-  return found->place;
+void warn_of_no_leader(const Place& place) {
+  fmt::print(stderr,
+             "lockstepctl: warning: {} knows no leader, so it may lack the newest messages; see "
+             "lockstepctl status\n",
+             place.text());
+}
+
+bool lacks_leader_at(const std::vector<Known>& members, const Place& place) {
+  return std::ranges::any_of(members, [&place](const Known& one) {
+    return one.place == place && one.answers && !one.knows_leader;
+  });
 }
 
 volatile std::sig_atomic_t interrupted = 0;
@@ -100,7 +111,7 @@ volatile std::sig_atomic_t interrupted = 0;
 class MessagesWatcher {
  public:
   MessagesWatcher(const Common& common, std::string after)
-      : common_(common), place_(any_server(common)), after_(std::move(after)) {
+      : common_(common), place_(anybody(common)), after_(std::move(after)) {
     if (!after_.empty()) return;
     MessagesPage page = ask_page(common, place_, fmt::format("last={}", looked_back));
     const bool has_more = page.more && !page.messages.empty();
@@ -113,8 +124,17 @@ class MessagesWatcher {
 
   // True: there are further ones.
   bool poll() {
-    const MessagesPage page =
-        ask_page(common_, place_, "limit=1000&after=" + percent_encoded(after_));
+    // A member that is merely a moment behind gets the next page in time.
+    const std::optional<Place> ahead = look_around();
+    const MessagesPage page = ask_page(common_, place_, query());
+    if (has_news(page)) {
+      quiet_since_ = net::now();
+    } else if (ahead) {
+      fmt::print(stderr, "lockstepctl: {} lacks newer messages; continuing at {}\n", place_.text(),
+                 ahead->text());
+      place_ = *ahead;
+      return true;
+    }
     const bool overlaps = !page.messages.empty() && seen_.contains(page.messages.front().first);
     if (page.missed && !overlaps) warn_of_missed(place_, after_);
     for (const auto& [stamp, message] : page.messages) {
@@ -125,9 +145,33 @@ class MessagesWatcher {
     pass(page.messages.back().first);
     return true;
   }
-  void move() { place_ = any_server(common_); }
+  void move() { place_ = anybody(common_); }
 
  private:
+  [[nodiscard]] std::string query() const { return "limit=1000&after=" + percent_encoded(after_); }
+  [[nodiscard]] bool has_news(const MessagesPage& page) const {
+    return std::ranges::any_of(page.messages,
+                               [this](const auto& one) { return !seen_.contains(one.first); });
+  }
+
+  // A member that is cut off answers like one of a quiet cluster. Returns a member that has news.
+  std::optional<Place> look_around() {
+    if (net::now() < quiet_since_ + quiet_interval) return std::nullopt;
+    std::vector<Known> others = discover(common_, Duration());
+    const bool lacks_leader = lacks_leader_at(others, place_);
+    if (std::exchange(lacked_leader_, lacks_leader) != lacks_leader && lacks_leader)
+      warn_of_no_leader(place_);
+    std::erase_if(others, [this](const Known& one) {
+      return one.place == place_ || (one.from_outside && !one.answers);
+    });
+    const std::vector<Heard> heard = ask_everybody(common_, others, "/v1/messages?" + query());
+    quiet_since_ = net::now();
+    for (const auto& [server, answer] : heard) {
+      if (answer.status == 200 && has_news(page_in(server.place, answer))) return server.place;
+    }
+    return std::nullopt;
+  }
+
   void pass(Stamp stamp) {
     after_ = stamp_text(stamp);
     seen_.erase(seen_.begin(), seen_.upper_bound(stamp));
@@ -142,12 +186,16 @@ class MessagesWatcher {
   Place place_;
   std::string after_;
   std::set<Stamp> seen_;  // after that stamp
+  Instant quiet_since_ = net::now();
+  bool lacked_leader_ = false;
 };
 
 }  // namespace
 
 int messages_read(const Common& common, const std::string& after) {
-  const Place place = any_server(common);
+  const std::vector<Known> members = discover(common);
+  const Place place = anybody(members);
+  if (lacks_leader_at(members, place)) warn_of_no_leader(place);
   std::string from = after.empty() ? "0.0" : after;
   for (;;) {
     const MessagesPage page = ask_page(common, place, "limit=1000&after=" + percent_encoded(from));
