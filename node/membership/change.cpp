@@ -92,18 +92,44 @@ std::string objection_to_ids(const MemberChange& change, const raft::Configurati
   return "";
 }
 
+// Only the addresses in the change are judged, so that any other change can undo a conflict.
 std::string objection_to_addresses(const MemberChange& change, const std::vector<Member>& members) {
   std::map<NodeId, Member> after;
-  for (const auto* list : {&members, &change.add, &change.address})
-    for (const Member& member : *list) after[member.id] = member;
+  for (const Member& member : members) after[member.id] = member;
+  std::set<NodeId> placed;
+  for (const auto* list : {&change.add, &change.address}) {
+    for (const Member& member : *list) {
+      after[member.id] = member;
+      placed.insert(member.id);
+    }
+  }
   for (const NodeId id : change.remove) after.erase(id);
   std::map<std::string, NodeId> owners;
   for (const auto& [id, member] : after) {
     for (const Address& address : {member.peer, member.api}) {
       const auto [owner, is_first] = owners.emplace(to_text(address), id);
-      if (!is_first)
+      if (!is_first && (placed.contains(id) || placed.contains(owner->second)))
         return fmt::format("{} would be the address of {} and of {}; give each its own",
                            owner->first, owner->second.value(), id.value());
+    }
+  }
+  return "";
+}
+
+// A voter stays a member until its successors have caught up, and they cannot start at its address.
+std::string objection_to_successors(const MemberChange& change, const raft::Configuration& is,
+                                    const std::vector<Member>& members) {
+  if (change.learner) return "";
+  const auto voters = ids_of(is.voters);
+  for (const Member& old : members) {
+    if (!voters.contains(old.id) || std::ranges::count(change.remove, old.id) == 0) continue;
+    const std::set<std::string> taken{to_text(old.peer), to_text(old.api)};
+    for (const Member& added : change.add) {
+      if (!taken.contains(to_text(added.peer)) && !taken.contains(to_text(added.api))) continue;
+      return fmt::format(
+          "member {0} keeps its address until member {1} has replaced it; give member {1} another "
+          "address, or start the machine as member {0} with an empty data directory",
+          old.id.value(), added.id.value());
     }
   }
   return "";
@@ -176,7 +202,8 @@ std::string objection_to(const MemberChange& change, const raft::Configuration& 
                          const std::vector<Member>& members, const std::vector<NodeId>& reached) {
   for (const std::string& objection :
        {objection_to_ids(change, is), objection_to_addresses(change, members),
-        objection_to_moves(change, is, reached), objection_to_count(change, is)}) {
+        objection_to_successors(change, is, members), objection_to_moves(change, is, reached),
+        objection_to_count(change, is)}) {
     if (!objection.empty()) return objection;
   }
   return "";

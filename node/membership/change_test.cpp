@@ -31,7 +31,9 @@ struct ThreeAndLearner {
 TEST_CASE("changes that are made, and those that look like mistakes") {
   const std::pair<const char*, const char*> cases[] = {
       {R"({"add":[{"id":5,"peer":"h5:1","api":"h5:2"}],"learner":true})", "made"},
-      {R"({"add":[{"id":5,"peer":"h3:1","api":"h3:2"}],"remove":[3]})", "made"},
+      {R"({"add":[{"id":5,"peer":"h3:1","api":"h3:2"}],"remove":[3]})",
+       "member 3 keeps its address"},
+      {R"({"add":[{"id":5,"peer":"h4:1","api":"h4:2"}],"remove":[3,4]})", "made"},
       {R"({"add":[{"id":3,"peer":"h5:1","api":"h5:2"}],"remove":[3]})", "made"},
       {R"({"promote":[4],"remove":[3]})", "made"},
       {R"({"promote":[4],"even":true})", "made"},
@@ -55,6 +57,13 @@ TEST_CASE("changes that are made, and those that look like mistakes") {
     const std::string said = ThreeAndLearner().says_to(one.first);
     CHECK_MESSAGE(said.starts_with(one.second), std::string(one.first), ": ", said);
   }
+}
+
+TEST_CASE("a change that gave two members one address can be undone") {
+  ThreeAndLearner cluster;
+  cluster.members[3] = {NodeId(4), {"h3", 1}, {"h3", 2}};
+  cluster.is.wanted = {NodeId(1), NodeId(2), NodeId(4)};
+  CHECK(cluster.says_to(R"({"cancel":true})") == "made");
 }
 
 TEST_CASE("the log gets the hash of a key, and addresses that it lacks") {

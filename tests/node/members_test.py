@@ -289,6 +289,24 @@ def check_snapshots(program, ctl_program, folder):
         check(get(cluster, 1, "small-42").body == b"42", "and answer")
 
 
+def check_former_member(program, ctl_program, folder):
+    """A replaced member still runs, and is the first or the only one of the servers."""
+    with Cluster(program, folder, words=lambda node: ["--messages.mode", "replicated"]) as cluster:
+        founded(cluster)
+        ctl = Ctl(ctl_program, cluster.api.values())
+        said = ctl("members", "replace", 1, f"4={cluster.peer[1]}/{cluster.api[1]}", "--token", TOKEN)
+        check(said.code != 0 and "keeps its address" in said.err, "a successor needs another address", said)
+        cluster.join(ctl("members", "replace", 1, cluster.place(4), "--token", TOKEN))
+        check(until(lambda: is_settled(cluster, 4, [2, 3, 4]) and status(cluster, 1).get("left")), "member 1 leaves")
+        for name, servers in ("all", cluster.api.values()), ("only", [cluster.api[1]]):
+            ctl = Ctl(ctl_program, servers)
+            check(until(lambda: "\nhealthy: 1 more" in ctl("status").out), "status asks the voters", ctl("status").out)
+            check(f"member 1 at {cluster.api[1]} has left" in ctl("status").out, "and names the former member")
+            for command in ("messages", "post", "x"), ("backup", folder / name, "--token", TOKEN):
+                said = ctl(*command)
+                check(said.code == 0, f"{command[0]} uses the voters", said)
+
+
 def run_all(*trials):
     build = pathlib.Path(sys.argv[1]).resolve()
     for trial in trials:
@@ -299,4 +317,4 @@ def run_all(*trials):
 
 if __name__ == "__main__":
     sys.exit(run_all(check_emptied_folder, check_older_copy, check_changes, check_joining, check_moves, check_founding,
-                     check_snapshots))
+                     check_snapshots, check_former_member))
