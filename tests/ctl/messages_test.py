@@ -83,6 +83,10 @@ def watching(ctl, members):
     page(one, "limit=1000&after=0.0", [message(3, "late", True), message(5, "old"), message(8, "new")])
     expect(ctl("messages", "watch", "--for", "1s"), 0, "what is there is not printed, what comes is, once",
            "3.3          late  (arrived late)\n8.3          new\n")
+    page(one, "limit=1000&after=0.0", [message(5, "old")])
+    page(members[2], "limit=1000&after=0.0", [message(5, "old"), message(9, "else\u009bwhere")])
+    expect(ctl("messages", "watch", "--for", "4s"), 0, "it leaves a member that gets no more messages",
+           "9.3          else\\xc2\\x9bwhere\n", f"{one.place} lacks newer messages; continuing at {members[2].place}")
 
 
 def status_of(node, role="follower", leader=3, messages=120):

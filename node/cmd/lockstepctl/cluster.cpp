@@ -217,7 +217,13 @@ std::vector<Known> discover(const Common& common, Duration for_unlisted) {
 std::string reason_in(const Answer& answer) { return node::reason_in(answer.body); }
 
 std::string json_text(const std::string& text) {
-  return Json(text).dump(-1, ' ', false, Json::error_handler_t::replace);
+  std::string json = Json(text).dump(-1, ' ', false, Json::error_handler_t::replace);
+  // JSON allows U+0080 to U+009F, which a terminal would obey.
+  for (std::size_t at = 0; (at = json.find('\xC2', at)) != std::string::npos; ++at) {
+    if (const unsigned next = static_cast<unsigned char>(json[at + 1]); next < 0xA0)
+      json.replace(at, 2, fmt::format("\\u{:04x}", next));
+  }
+  return json;
 }
 
 }  // namespace lockstep::ctl

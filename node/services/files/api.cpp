@@ -10,6 +10,7 @@
 #include "node/config/value.hpp"
 #include "node/services/answers.hpp"
 #include "node/services/files/file_body.hpp"
+#include "node/services/files/names.hpp"
 #include "node/services/parse_unsigned.hpp"
 
 namespace lockstep::node {
@@ -22,7 +23,7 @@ constexpr std::uint64_t relayed_piece_bytes = std::uint64_t{2} * 1024 * 1024;
 
 std::optional<net::HttpResponse> refusal_of(const std::string& name) {
   if (!is_utf8(name)) return refused(400, "a file name must be valid UTF-8");
-  const auto why = flood::refusal_of_name(name);
+  const auto why = refusal_of_new_name(name);
   return why.empty() ? std::nullopt : std::optional(refused(400, std::string(why)));
 }
 

@@ -10,6 +10,7 @@
 #include "core/flood/names.hpp"
 #include "node/config/value.hpp"
 #include "node/services/files/hashing.hpp"
+#include "node/services/files/names.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -67,7 +68,10 @@ void Indexer::look(Scan& scan) {
 
 void Indexer::look_at(const std::string& name, Scan& scan) {
   const auto skip = [&](std::string_view why) { scan.outcome.skipped.emplace_back(name, why); };
-  if (const auto why = flood::refusal_of_name(name); !why.empty()) return skip(why);
+  if (const auto why = refusal_of_new_name(name); !why.empty()) {
+    if (scan.offered.contains(name)) scan.gone.push_back(name);  // by an earlier version
+    return skip(why);
+  }
   if (!is_utf8(name)) return skip("its name is not valid UTF-8");
   const OpenFile file = host_.file_store().open(name);
   const auto offered = scan.offered.find(name);
