@@ -21,6 +21,7 @@ run(async (browser) => {
   await becomes(page, 'all share files', () => document.querySelectorAll('#peers tr').length === 3);
   await call(1, 'v1/search?name=nobody%20has%20this.txt', 'GET');
   await call(2, 'v1/search?words=1978', 'GET');
+  await page.fill('#find-text', 'notes');
   await page.click('#find-button');
   await page.getByRole('button', {name: 'Fetch field notes'}).click();
   await pass(2);

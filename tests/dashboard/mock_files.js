@@ -57,6 +57,7 @@ class Shares {
     const one = this.nodes.get(node.id);
     const fetched = /^\/v1\/files\/([^/]+)\/fetch$/.exec(pathname);
     if (pathname === '/v1/directory') reply(200, this.directory(one));
+    else if (pathname === '/v1/files') reply(200, {files: one.files.map((file) => ({...file, file: 'f00d'})), more: false});
     else if (pathname === '/v1/fetches') reply(200, {under_way: one.fetches, ended: one.ended});
     else if (pathname === '/v1/search') this.search(one, searchParams.get('words'), reply);
     else if (pathname === '/v1/files/index' && method === 'POST') reply(200, {outcome: 'done', files: one.files.length, added: ['more.txt'], removed: [], skipped: [{name: 'link', reason: 'it is a link'}], hashed_bytes: 0});

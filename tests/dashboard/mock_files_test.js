@@ -24,6 +24,8 @@ async function showsFiles(browser) {
   await becomes(page, 'who shares files shows', verdictSays, 'Nodes 1, 2 and 3 share files');
   await becomes(page, 'whom each knows and when it was heard', peerSays, [1, 'node 12 (0.']);
   await becomes(page, 'and what it offers', peerSays, [2, ')10']);
+  await becomes(page, 'the files are listed', () => document.getElementById('file-rows').textContent === 'field notes.pdf195 KiBnode 2many notes.pdf195 KiBnode 3');
+  await becomes(page, 'and the preset search is for one of them', () => document.getElementById('find-text').value === 'field notes.pdf');
 
   await becomes(page, 'the page follows all members', allLive);
   const query = made.files.begin(3, 'notes');

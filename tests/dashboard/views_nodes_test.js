@@ -65,6 +65,7 @@ async function worksInAPhone(browser, address) {
     await becomes(page, `${name} shows on a phone`, showsOnly, [panels, name]);
     expect(await page.evaluate(overflow) <= 0, 'nothing to scroll sideways at 360 pixels');
     await becomes(page, 'the faults are one tap away', canPress, '#faults-toggle');
+    if (name === 'Messages') await becomes(page, 'a message has room', () => document.querySelector('#message-rows td:nth-child(2)')?.offsetWidth > 180);
     await picture(page, `phone-${name}`);
   }
   await page.getByRole('button', {name: 'Cut and pause nodes'}).tap();
@@ -87,6 +88,9 @@ async function showsAllSystems(browser) {
   await page.getByRole('button', {name: 'Cut off: node 2'}).click();
   await giveToken(page, adminToken);
   await becomes(page, 'a node is cut off from the view of the files', headline, 'Cut: 1–2, 2–3, 2–4');
+  await becomes(page, 'the calendar names it', tileSays, ['calendar', 'Nodes 1, 3 and 4 serve the calendar; node 2 does not']);
+  expect(await page.evaluate(() => eventWords.messages_stands_aside({text: 'messages_stands_aside{reason=no_majority}'}) + '. ' + plainWords('log_truncated{from=7}'))
+    === 'cannot lead the messages: no majority answers. log truncated: from 7', 'events are in words');
   await page.getByRole('button', {name: 'Heal: node 2'}).click();
   await openView(page, 'Overview');
   await becomes(page, 'and healed', allGood);
@@ -143,6 +147,7 @@ async function worksBehindABalancer(browser) {
   nodes.share(other, 'notes.txt', 'tea');
   await fetch(`${nodes.address(other)}v1/files/index`, {method: 'POST'});
   await openView(page, 'Files');
+  await becomes(page, 'the file is listed', () => document.getElementById('file-rows').textContent.includes('notes.txt'));
   await page.click('#find-button');
   await page.getByRole('button', {name: 'Fetch notes.txt'}).click();
   await becomes(page, 'a file is fetched to the page’s node', (id) => document.getElementById('transfers').textContent.includes(`node ${id}: notes.txtcame in`), home);

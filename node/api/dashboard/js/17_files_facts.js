@@ -1,6 +1,7 @@
 // What a member last said of its files (docs/reference/services_api.md), and the searches that were seen to travel. Nothing here draws.
 
 const searchesKept = 30;
+const listAgainAfter = 10000;  // ms; a file can change while the number of files stays
 
 class FilesFacts {
   constructor(member) {
@@ -10,6 +11,8 @@ class FilesFacts {
     this.ended = [];           // fetches that came or were given up, the latest first
     this.asking = false;
     this.missedEnded = false;  // `ended` may be out of date
+    this.offered = [];         // the first page of its files
+    this.listed = {at: -Infinity, count: null};
   }
   fresh(now) { return this.status !== null && now - this.at <= staleAfter; }
   // As for messages: a node without files is not asked.
@@ -32,6 +35,12 @@ class FilesFacts {
       this.ended = ended;
       this.take({...directory, fetches: under_way}, Date.now());
     } catch { /* it does not answer: its age says so */ }
+  }
+  async askOffered(now) {
+    const age = now - this.listed.at;
+    if (!this.runs() || !this.fresh(now) || age < (this.listed.count === this.status.files ? listAgainAfter : 1000)) return;
+    this.listed = {at: now, count: this.status.files};
+    try { this.offered = (await this.member.get('/v1/files')).files; } catch { this.listed.count = null; }
   }
   async askEnded() {
     this.missedEnded = this.asking;

@@ -14,7 +14,9 @@ function lamportSample(now) {
 }
 
 const isAppointed = (event) => /appointed=true/.test(event.text);
+const asideWords = {no_majority: 'no majority answers', behind: 'it has not caught up', full_disk: 'its disk is full', slow_disk: 'its disk is slow'};
 const lamportEventWords = {
+  messages_stands_aside: (e) => `cannot lead the messages: ${asideWords[/reason=(\w+)/.exec(e.text)?.[1]] ?? plainWords(e.text)}`,
   messages_election: () => 'stands for leader of the messages',
   messages_leader: (e, m) => `${leaderIn(e) === m.id ? 'leads' : `follows node ${leaderIn(e)} in`} the messages${isAppointed(e) ? ', by appointment' : ''}`,
   messages_leader_silent: (e) => `hears nothing of node ${leaderIn(e)}, which led the messages`,

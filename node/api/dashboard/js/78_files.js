@@ -43,6 +43,7 @@ function drawFiles(now) {
   put(byId('files-headline'), 'data-tone', verdict.tone);
   list(byId('files-notes'), filesNotes(now), (note) => note, (note) => make('li', {}, note));
   list(byId('peers'), all, (m) => m.id, (m) => make('tr', {'data-node': m.id}, ...Array.from({length: 6}, () => make('td'))), (row, m) => drawPeer(row, m, now));
+  if (currentView === 'files') drawOffered(all, now);
   drawTransfers(all, now);
   drawSearches(now);
   for (const id of ['find-button', 'index-button']) byId(id).disabled = !home.files.runs();
@@ -52,6 +53,27 @@ function drawPeer(row, m, now) {
   put(row, 'class', m.files.fresh(now) ? null : 'stale');
   const met = neighbours.map((one) => `${one.node} (${ago(one.heard_ms + now - m.files.at)})`).join(', ');
   [`node ${m.id}`, filesAge(m, now) || met || 'nobody', whole(files), whole(open), bytes(sent), bytes(received)].forEach((text, i) => say(row.children[i], text));
+}
+
+const mostFilesShown = 100;
+function drawOffered(all, now) {
+  const files = new Map();     // one content under one name, to those who have it
+  for (const m of all) {
+    m.files.askOffered(now);
+    for (const one of m.files.offered) {
+      const key = `${one.file} ${one.name}`;
+      files.set(key, {...one, key, owners: [...(files.get(key)?.owners ?? []), m.id]});
+    }
+  }
+  const shown = [...files.values()].sort((a, b) => (a.name > b.name) - (a.name < b.name)).slice(0, mostFilesShown);
+  const none = all.every((m) => m.files.status.files === 0);
+  say(byId('files-listed'), none ? 'None yet. Put files into files/shared in a data directory, and index them.'
+    : files.size > shown.length ? `The first ${mostFilesShown} by name. Search for the others.` : '');
+  list(byId('file-rows'), shown, (one) => one.key, () => make('tr', {}, make('td'), make('td'), make('td')),
+    (row, one) => [one.name, bytes(one.size), nodes(one.owners)].forEach((text, i) => say(row.children[i], text)));
+  // Until the reader types, the search is for a file that exists, and if possible for one to fetch.
+  const sample = shown.find((one) => !one.owners.includes(home.id)) ?? shown[0];
+  if (sample && document.activeElement !== byId('find-text')) byId('find-text').defaultValue = sample.name.split('/').at(-1);
 }
 
 // Those on their way first, then the latest that ended.

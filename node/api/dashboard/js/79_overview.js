@@ -1,20 +1,27 @@
 // The five systems in a few words each, what to do about one that is switched off, and the way to the calendar.
 
 const calendarServers = () => inOrder().filter((m) => m.status?.agenda);
+// A node that is cut off still answers this page, but is not ready.
+const servesCalendar = (m, now) => m.fresh(now) && m.status.ready !== false;
 // Null if nobody serves it. From outside, the calendar is at the host that leads to the member, on the port of listen.agenda.
 function calendarAddress(now) {
-  const [member] = calendarServers().sort((a, b) => b.fresh(now) - a.fresh(now) || (b === home) - (a === home));
+  const [member] = calendarServers().sort((a, b) => servesCalendar(b, now) - servesCalendar(a, now) || b.fresh(now) - a.fresh(now) || (b === home) - (a === home));
   if (!member) return null;
   const [, host, port] = /^(.*):(\d+)$/.exec(member.status.agenda);
   const isOwn = !outside && !balanced && !['0.0.0.0', '[::]'].includes(host);
   return `${location.protocol}//${isOwn ? host : new URL(member.base || location.origin).hostname}:${port}/`;
 }
 function calendarVerdict(now) {
-  const fresh = idsOf(calendarServers().filter((m) => m.fresh(now)));
+  const fresh = calendarServers().filter((m) => m.fresh(now));
   if (fresh.length === 0) return {tone: 'bad', text: 'No node that serves the calendar answers'};
   if (home.status.groups !== true) return {tone: 'bad', text: 'The calendar needs a sharded cluster: run lockstepctl shard'};
   const groups = groupsSeen.map && !groupsSeen.refusal ? groupsVerdict(groupsSeen.map) : null;
-  return groups?.tone === 'bad' ? groups : {tone: 'good', text: `${capital(nodes(fresh))} ${verb(fresh, 'serves', 'serve')} the calendar`};
+  if (groups?.tone === 'bad') return groups;
+  const serving = idsOf(fresh.filter((m) => servesCalendar(m, now)));
+  if (serving.length === 0) return {tone: 'bad', text: 'No node that serves the calendar is ready'};
+  const text = `${capital(nodes(serving))} ${verb(serving, 'serves', 'serve')} the calendar`;
+  const failing = idsOf(calendarServers()).filter((id) => !serving.includes(id));
+  return failing.length === 0 ? {tone: 'good', text} : {tone: 'odd', text: `${text}; ${nodes(failing)} ${verb(failing, 'does', 'do')} not`};
 }
 
 const amount = (n, word) => `${whole(n)} ${word}${n === 1 ? '' : 's'}`;

@@ -35,6 +35,11 @@ const eventWords = {
   transfer_began: (e) => e.text.replace(/.*to=n(\d+).*/, 'hands the store over to node $1'),
   vote_cast: (e) => { const c = /candidate\s*[=:]?\s*n?(\d+)/.exec(e.text || ''); return c ? `voted for node ${c[1]} in term ${e.term}` : `voted in term ${e.term}`; },
 };
+// "log_truncated{from=7}" becomes "log truncated: from 7". Other texts stay as they are.
+function plainWords(text) {
+  const [, kind, fields] = /^(\w+)\{(.*)\}$/.exec(text) ?? [];
+  return kind ? [kind, fields].filter(Boolean).join(': ').replace(/[_=]/g, ' ') : text;
+}
 function faultWords(event) {
   const start = (event.text || '').indexOf('{');
   let said;
@@ -52,7 +57,7 @@ function drawEvents() {
   const lines = [];
   const latest = new Map();
   for (const {m, event, at} of all) {
-    const words = eventWords[event.kind]?.(event, m) || event.text || String(event.kind);
+    const words = eventWords[event.kind]?.(event, m) || plainWords(event.text || String(event.kind));
     if (latest.get(m)?.words === words) { latest.get(m).times++; continue; }
     latest.set(m, {m, at, words, times: 1, key: `${m.id} ${event.number} ${event.time}`});
     lines.push(latest.get(m));
