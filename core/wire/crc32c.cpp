@@ -8,8 +8,6 @@
 namespace lockstep::wire {
 namespace {
 
-constexpr std::uint32_t reflected_polynomial = 0x82F63B78u;
-
 // Slicing by 8 (Kounavis and Berry, 2005): tables[k][b] is the remainder of byte b followed by k
 // zero bytes.
 constexpr auto tables = [] {
@@ -17,7 +15,7 @@ constexpr auto tables = [] {
   for (std::uint32_t byte = 0; byte < 256; ++byte) {
     std::uint32_t remainder = byte;
     for (int bit = 0; bit < 8; ++bit) {
-      remainder = (remainder >> 1) ^ ((remainder & 1) != 0 ? reflected_polynomial : 0);
+      remainder = (remainder >> 1) ^ ((remainder & 1) != 0 ? crc32c_polynomial : 0);
     }
     table[0][byte] = remainder;
   }

@@ -10,6 +10,8 @@
 
 namespace lockstep::wire {
 
+inline constexpr std::uint32_t crc32c_polynomial = 0x82F63B78U;  // reflected
+
 // The checksum of `bytes`; given the checksum of what came before, that of both together. Computed
 // with the processor's own instruction where it has one.
 [[nodiscard]] std::uint32_t crc32c(std::string_view bytes, std::uint32_t before = 0);

@@ -80,16 +80,45 @@ TEST_CASE("every prefix is a whole log or a torn one, never a damaged one") {
   }
 }
 
-TEST_CASE("any changed byte before the last record is damage; in the last one it looks torn") {
-  const Written log = written({{"a", "bb"}, {"ccc"}, {"d", "e", "f"}});
-  for (std::size_t at = 0; at < log.bytes.size(); ++at) {
-    for (int bit = 0; bit < 8; ++bit) {
-      std::string bytes = log.bytes;
-      bytes[at] = static_cast<char>(bytes[at] ^ (1 << bit));
-      const Seen seen = scan(bytes + std::string(64, '\0'));
-      CHECK(seen.records.size() < 6);
-      CHECK(seen.end.damaged == (at < log.begins.back()));
-      CHECK_FALSE(seen.end.reason.empty());
+TEST_CASE("any flipped bit is damage, also in a last record that has zeros of its own") {
+  for (const std::string& last : {std::string("f"), std::string("f\0\0", 3), std::string(235, 'f'),
+                                  "f" + std::string(2 * sector_bytes, '\0') + "f"}) {
+    const Written log = written({{"a", "bb"}, {"ccc"}, {"d", "e", last}});
+    for (std::size_t at = 0; at < log.bytes.size(); ++at) {
+      for (int bit = 0; bit < 8; ++bit) {
+        std::string bytes = log.bytes;
+        bytes[at] = static_cast<char>(bytes[at] ^ (1 << bit));
+        const Seen seen = scan(bytes + std::string(64, '\0'));
+        CHECK(seen.records.size() < 6);
+        CHECK(seen.end.damaged);
+      }
+    }
+  }
+}
+
+TEST_CASE("other bytes in a complete last record are damage, whatever its size") {
+  Written log = written({{"a"}, {std::string(100'000, 'x')}});
+  log.bytes.replace(50'000, 7, "garbage");
+  CHECK(scan(log.bytes + std::string(64, '\0')).end.damaged);
+}
+
+TEST_CASE("no choice of unwritten sectors makes the last batch damaged") {
+  Random random(1);
+  for (int round = 0; round < 300; ++round) {
+    std::vector<std::string> batch(1 + random.below(3));
+    for (std::string& record : batch) {
+      record.assign(random.below(800), '\0');
+      for (std::uint64_t i = random.below(3) * random.below(100); i > 0 && !record.empty(); --i)
+        record[random.below(record.size())] = static_cast<char>(1 << random.below(8));
+    }
+    const Written log = written({{std::string(470 + random.below(20), 'a')}, batch});
+    const std::size_t sectors = log.bytes.size() / sector_bytes + 1;
+    for (std::uint32_t lost = 0; lost < 1U << sectors; ++lost) {
+      std::string bytes = log.bytes + std::string(sector_bytes, '\0');
+      for (std::size_t at = log.begins[1]; at < bytes.size(); ++at) {
+        if (((lost >> (at / sector_bytes)) & 1) != 0) bytes[at] = '\0';
+      }
+      REQUIRE_FALSE(scan(bytes).end.damaged);
     }
   }
 }

@@ -87,7 +87,7 @@ TEST_CASE("the first segment, cut anywhere below what a later one builds on, is 
   }
 }
 
-TEST_CASE("a flipped bit is refused with its place, or costs at most the last record") {
+TEST_CASE("a flipped bit is refused with its place, unless it lies behind the records") {
   for (const std::string& file : {first, second}) {
     const std::string whole = short_log().at(file).now;
     const std::size_t end = used(whole);
@@ -102,11 +102,8 @@ TEST_CASE("a flipped bit is refused with its place, or costs at most the last re
         CHECK(result.refused.find(file + ": damaged at offset ") != std::string::npos);
       } else {
         CHECK(result.warned);
-        CHECK(result.records.size() >= written.size() - 1);
-        if (bit / 8 >= end)
-          CHECK(result.records == written);
-        else
-          CHECK(file == second);
+        CHECK(result.records == written);
+        CHECK(bit / 8 >= end);
       }
     }
   }
