@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "core/raft/link_probe.hpp"
 #include "core/raft/raft.hpp"
 
 namespace lockstep::raft {
@@ -195,6 +196,21 @@ void Raft::on(Turn& turn, NodeId from, const PreVoteRequest& message) {
 }
 
 void Raft::on(Turn& turn, std::size_t from, const PreVoteGranted& message) {
+  if (const auto* leading = std::get_if<Leader>(&role_)) {
+    const Progress& member = leading->members[from];
+    if (message == link_probe && disk_full_ && !leading->transfer &&
+        member.match >= leading->trial && electorate_.may_lead(from, member.folder))
+      begin_transfer(turn, from);
+  } else if (message == link_answer) {
+    if (leader() != nobody && leader() != members()[from]) send(turn, leader(), link_probe);
+  } else if (message == link_probe && leader() == members()[from]) {
+    for (std::size_t i = 0; i < members().size(); ++i) {
+      if (i != from && i != electorate_.own_place() && electorate_.decides(i))
+        send(turn, members()[i], link_probe);
+    }
+  } else if (message == link_probe && !disk_full_ && !disk_is_stalled(turn.now)) {
+    send(turn, members()[from], link_answer);
+  }
   auto* pre_candidate = std::get_if<PreCandidate>(&role_);
   if (!pre_candidate || message.term != term_.next()) return;
   pre_candidate->votes.grant(from, turn.folder);

@@ -1,6 +1,9 @@
 // A disk without room: Raft::disk_filled.
 #include <doctest/doctest.h>
 
+#include <algorithm>
+
+#include "core/raft/link_probe.hpp"
 #include "core/raft/server_for_tests.hpp"
 
 namespace lockstep::raft {
@@ -84,6 +87,32 @@ TEST_CASE("among five voters a full leader hands over although it does not reach
   CHECK(hands_over({n1, n2, n3, n4, n5}, {}, {n2, n3}) == nobody);
   CHECK(hands_over({n1, n2, n3, n4, n5}, {n4}, {n2, n3}) == nobody);
   CHECK(hands_over({n1, n2, n3}, {n2}, {}) == nobody);
+}
+
+TEST_CASE("among three voters a full leader hands over once its successor reaches the third") {
+  Server server = full_leader({n1, n2, n3});
+  Out last;
+  for (int beat = 0; beat < 40; ++beat) {
+    server.receive(n2, accepted(1, 2));
+    last = server.ring(server.heartbeat);
+  }
+  CHECK(std::ranges::count(last, send(n2, link_probe)) == 1);
+  server.receive(n2, link_answer);
+  server.receive(n3, link_probe);  // it lacks the entry that would show that it has space
+  CHECK(server.raft.successor() == nobody);
+  server.receive(n2, link_probe);
+  CHECK(server.raft.successor() == n2);
+}
+
+TEST_CASE("a follower passes its leader's probe on, and answers another one if it has space") {
+  Server server(plain(), {}, {n1, n2, n3});
+  server.receive(n2, append(1, 0, 0));
+  server.all_persisted();
+  check_effects(server.receive(n2, link_probe), {send(n3, link_probe)});
+  check_effects(server.receive(n3, link_answer), {send(n2, link_probe)});
+  check_effects(server.receive(n3, link_probe), {send(n3, link_answer)});
+  fills(server);
+  check_effects(server.receive(n3, link_probe), {});
 }
 
 TEST_CASE("a leader that a bad disk keeps in office makes way if the others could commit") {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/raft/link_probe.hpp"
 #include "core/raft/raft.hpp"
 
 namespace lockstep::raft {
@@ -234,7 +235,8 @@ void Raft::begin_transfer(Turn& turn, std::size_t to) {
 // full member, and two of them do not send it back and forth.
 //
 // A silent member may be cut off from this leader alone, so among five or more voters it counts as
-// having room. Among fewer, a single crash would be enough to end the reads as well.
+// having room. Among three, a single crash would be enough to end the reads as well, so the
+// successor first has to get an answer from that member (link_probe.hpp).
 void Raft::leave_full_disk(Turn& turn) {
   const auto& leader = std::get<Leader>(role_);
   if (!disk_full_ || leader.transfer) return;
@@ -247,8 +249,14 @@ void Raft::leave_full_disk(Turn& turn) {
     return may_be_cut_off ? leader.trial : member.match;
   });
   const auto to = fittest_member(turn.now);
-  if (taken >= leader.trial && to && leader.members[*to].match >= leader.trial)
-    begin_transfer(turn, *to);
+  if (!to || leader.members[*to].match < leader.trial) return;
+  if (taken >= leader.trial) return begin_transfer(turn, *to);
+  if (voters != 3) return;
+  for (std::size_t i = 0; i < members().size(); ++i) {
+    if (i != electorate_.own_place() && electorate_.decides(i) &&
+        !answers_heartbeats(leader.members[i], turn.now, config_))
+      return send(turn, members()[*to], link_probe);
+  }
 }
 
 // The successor is told when it holds the whole log, and again with each heartbeat: the message may
