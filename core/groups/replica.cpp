@@ -16,6 +16,23 @@ bool may_call_for_errand(const Call& call, const Outcome& outcome) {
          std::holds_alternative<Publish>(call) || std::holds_alternative<EndMove>(call);
 }
 
+// Watches repeat a Raise until they see its effect. In a group that commits slowly, the copies
+// would fill the log faster than it is committed. A few copies are cheaper than a retry.
+bool is_proposed_often(const Raise& raise, const raft::Raft& raft) {
+  constexpr std::size_t most_copies = 4, most_entries = 256, largest_raise = kv::longest_key + 32;
+  raft::LogIndex index = raft.log().last_index();
+  std::size_t copies = 0;
+  for (std::size_t seen = 0; seen < most_entries && index > raft.commit();
+       ++seen, index = index.previous()) {
+    const raft::Entry& entry = raft.log().entry(index);
+    if (entry.kind != raft::EntryKind::command || entry.command.size() > largest_raise) continue;
+    const auto logged = decode_entry(entry.command.view());
+    const auto* const earlier = logged ? std::get_if<Raise>(&logged->call) : nullptr;
+    if (earlier != nullptr && earlier->to >= raise.to && ++copies == most_copies) return true;
+  }
+  return false;
+}
+
 // The entries that bring a shard are its keys: snapshots meanwhile would write those again and
 // again, and free nothing.
 std::uint64_t bytes_worth_snapshot(const Shards& shards) {
@@ -124,6 +141,9 @@ void Replica::write(Instant now, Asker asker, const Call& call, kv::Revision flo
     return answer(asker, Done{}, out);
   if (auto outcome = state_.settled(call)) return answer(asker, *std::move(outcome), out);
   if (state_.is_paused()) return answer(asker, Later{Delay::locked}, out);
+  const auto* const raise = std::get_if<Raise>(&call);
+  if (raise != nullptr && is_proposed_often(*raise, raft_))
+    return answer(asker, Later{Delay::busy}, out);
   // Admission finds a decision's limits in the state, so the state must be current.
   if (std::holds_alternative<Decide>(call) && !knows_all_committed())
     return answer(asker, Later{Delay::locked}, out);
