@@ -116,7 +116,7 @@ class Environment final : public FaultableSimulation, public Console<typename P:
     if (run.scenario.until.leader_stable_for) {
       const auto since = step.watch.leader_since();
       if (since && run.now - *since >= *run.scenario.until.leader_stable_for &&
-          (run.timeline.has_leader() || *since == run.now))
+          (!provides::service<P> || run.timeline.has_leader() || *since == run.now))
         run.stopped = true;
     }
   }
