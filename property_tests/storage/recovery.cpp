@@ -158,14 +158,16 @@ void damage(Choices& choices, DisksSeen& seen) {
   }
   DEMAND(is_prefix(found.records, log.records));
   if (at + size <= last_record) DEMAND(found.records.size() >= log.before_last);
-  if (found.records.size() < log.records.size()) ++seen.cut;
+  if (found.records.size() == log.records.size()) return;
+  DEMAND(kind != Damage::bit || bytes[at] == '\0');
+  ++seen.cut;
 }
 
 }  // namespace
 
 TEST_CASE("damage is refused or costs at most the last batch, and never changes a record") {
   DisksSeen seen;
-  holds([&](Choices& choices) { damage(choices, seen); }, {.cases = 3000});
+  holds([&](Choices& choices) { damage(choices, seen); }, {.cases = 9000});
   met("damage that is refused", seen.refused, 300);
   met("damage that is taken for a torn tail", seen.cut, 20);
 }

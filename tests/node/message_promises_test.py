@@ -117,7 +117,8 @@ def check_retention(build, folder, mode):
         ctl = Ctl(build / "lockstepctl", cluster.api.values())
         check(watched(ctl, cursors[0], "last")[1].count("missed messages") == 1, "a watch warns once")
         check("missed messages" in ctl("messages", "read", "--after", cursors[0]).err, "a read warns")
-        check(ctl("messages", "read").err == "", "but not if it starts at the oldest message")
+        check(until(lambda: ctl("messages", "read").err == ""), "but not if it starts at the oldest message",
+              ctl("messages", "read"))
 
 
 def check_appointment(build, folder):
