@@ -58,7 +58,8 @@ def check_conditions(program, ctl_program, folder):
             return until(lambda: ask(cluster.api[node], "POST", target, value, headers).json().get("token"))
         first = guard(1, "older", once)
         guard(1, "newer", {})
-        check(first and all(guard(node, "older", once) == first for node in cluster.api), "a retry gets the first token")
+        check(first and all(guard(node, "older", once) == first for node in cluster.api),
+              "a retry gets the first token")
         answer = ask(cluster.api[1], "GET", "/v1/guarded/k?consistency=linearizable")
         check(answer.body == b"newer", "and writes nothing", answer)
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "core/raft/configuration.hpp"
-#include "sim/world/fabric/fabric.hpp"
+#include "sim/scenario/target.hpp"
 
 namespace lockstep::sim {
 
