@@ -24,18 +24,6 @@ auto is_follower(Instant now, const Config& config) {
 
 }  // namespace
 
-// This node always agrees with itself.
-template <class Agrees>
-bool Lamport::is_quorum(const Agrees& agrees) const {
-  const auto is_majority = [&](const Seats& seats) {
-    const auto count = std::count_if(seats.begin(), seats.end(), [&](const Seat& seat) {
-      return held_by(seat) != nullptr && (seat.node == self_ || agrees(peers_[seat.node]));
-    });
-    return static_cast<std::size_t>(count) > seats.size() / 2;
-  };
-  return is_majority(roster_.voters) && (!roster_.is_joint() || is_majority(roster_.outgoing));
-}
-
 void Lamport::pursue_term(Instant now) {
   if (!leads() || stream_ == nobody) return claim_.reset();
   // Members may disagree about an appointment for long, so that no leader has a quorum. An
@@ -47,7 +35,8 @@ void Lamport::pursue_term(Instant now) {
   }
   if (!claim_ || claim_->term != agreement_.promised) claim_term(now);
   // A Summary is written before the entries of its step, and must not name any of them.
-  if (agreement_.accepted.term != claim_->term && records_.empty()) propose_view();
+  if (agreement_.accepted.term != claim_->term && records_.empty() && may_extend_stream())
+    propose_view();
   if (!has_accepted()) return;
   if (agreement_.committed.term != claim_->term) {
     if (!is_quorum([](const Peers::Peer& peer) { return peer.confirmed.has_value(); })) return;
@@ -95,6 +84,7 @@ void Lamport::propose_view() {
   }
   view.term = agreement_.promised;
   view.upto = held;
+  own_stream_ = OwnStream::used;
   accept_view(std::move(view));
 }
 

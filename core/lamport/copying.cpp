@@ -23,7 +23,7 @@ void Lamport::hear(Turn turn, NodeId from, const Holding& holding) {
   const std::size_t own = self_.value() - 1;
   hear_status(turn, from, holding.time, holding.stamped,
               own < holding.numbers.size() ? holding.numbers[own] : Number());
-  heard(turn.now, from, {holding.time, holding.stamped}, holding.asks);
+  heard(turn, from, {holding.time, holding.stamped}, holding.asks);
 }
 
 // Who has gone on to a later roster has handed over what it held: what it takes after that must not
@@ -35,18 +35,20 @@ void Lamport::hear(Turn turn, NodeId from, const MemberHolding& holding) {
   peers_.heard(from, holding, false);
   peers_[from].heard = turn.now;
   hear_status(turn, from, holding.time, holding.stamped, count_of(holding.held, stream_));
-  heard(turn.now, from,
-        holding.stream == nobody ? Promise() : Promise{holding.time, holding.stamped},
+  heard(turn, from, holding.stream == nobody ? Promise() : Promise{holding.time, holding.stamped},
         holding.asks);
 }
 
-void Lamport::heard(Instant now, NodeId from, Promise promise, bool asks) {
+void Lamport::heard(Turn turn, NodeId from, Promise promise, bool asks) {
+  Peers::Peer& peer = peers_[from];
+  if (asks && promise.time == peer.reported) peer.own_wanted = log_.durable(peer.stream);
+  if (peers_.held(from, stream_) > log_.durable(stream_)) review_own_stream(turn);
   if (std::holds_alternative<Multicast>(mode_)) {
-    pass(peers_[from].stream, promise.time, promise.count);
+    pass(peer.stream, promise.time, promise.count);
   } else if (leads()) {
     commit();
   }
-  note_report(now, from, asks);
+  note_report(turn.now, from, asks);
 }
 
 void Lamport::take(Turn turn, NodeId from, const MemberCopies& copies) {
@@ -94,9 +96,9 @@ void Lamport::take(Turn turn, NodeId from, LamportTime told, const std::vector<E
 // What no node that keeps to the protocol says is left out.
 bool Lamport::fits(LamportTime told, const Entry& entry) const {
   const NodeId stream = entry.stamp.node;
-  const bool is_anothers =
-      roster_.names_folders() ? stream != nobody && stream != stream_ : is_peer(stream);
-  return is_anothers && entry.stamp.time <= told && entry.number > Number{} &&
+  const bool is_known = roster_.names_folders() || is_peer(stream);
+  return stream != nobody && (stream == stream_ ? copies_back() : is_known) &&
+         entry.stamp.time <= told && entry.number > Number{} &&
          entry.text.size() <= config_.max_text_bytes;
 }
 
@@ -138,6 +140,8 @@ Stamp Lamport::last_stamp(NodeId stream) const {
 // lacks.
 void Lamport::tick(Turn turn) {
   review_versions(turn);
+  review_own_stream(turn);
+  if (own_stream_ == OwnStream::unverified && leads()) probe(turn.now);
   review_standing(turn);
   ask_for_gaps(turn);
   spread_committed(turn.now);

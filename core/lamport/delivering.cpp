@@ -24,7 +24,7 @@ void Lamport::pass(NodeId node, LamportTime time, Number count) {
 
 void Lamport::deliver(Out& out) {
   auto& multicast = std::get<Multicast>(mode_);
-  if (multicast.unshown.empty()) return;
+  if (multicast.unshown.empty() || !may_extend_stream()) return;
   if (roster_.names_folders() ? !multicast.flushed : !votes()) return;
   LamportTime passed = clock_.time();
   const auto stream_by = [&](NodeId node) {

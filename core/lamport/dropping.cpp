@@ -100,7 +100,7 @@ void Lamport::hear_dropped(const Counts& dropped, const Note& note) {
 // while any of it is being written.
 void Lamport::pass_over() {
   for (const auto& [stream, upto] : std::exchange(to_pass_, {})) {
-    if (stream == stream_ || upto <= log_.last(stream)) continue;
+    if ((stream == stream_ && !copies_back()) || upto <= log_.last(stream)) continue;
     const Number slice(log_.dropped(stream).value() + most_in_a_step);
     const Number next = slice < log_.last(stream) ? slice : upto;
     const bool is_busy = log_.durable(stream) < log_.last(stream);

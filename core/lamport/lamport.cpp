@@ -8,6 +8,8 @@ namespace lockstep::lamport {
 namespace {
 
 constexpr std::size_t most_held = 4096;  // beyond it messages are lost, as they may be anyway
+// No stream gets this long, so a report with this count promises nothing.
+constexpr Number unknown_count{std::uint64_t{1} << 62U};
 
 LamportTime time_of(const Message& message) {
   return std::visit([](const auto& any) { return any.time; }, message);
@@ -122,6 +124,8 @@ void Lamport::start(Turn turn, const std::vector<Record>& records) {
   } else {
     agreement_.interrupted = true;  // in case the records are opened in the other mode
   }
+  if (!records.empty()) own_stream_ = OwnStream::unverified;
+  restart_time_ = clock_.time();
   clock_.tick();
   go_by(turn, summary.roster.follows(roster_) ? summary.roster : roster_);
   tick(turn);
@@ -225,6 +229,7 @@ void Lamport::settle(Place place) {
 void Lamport::finish(Turn turn) {
   if (!to_pass_.empty()) pass_over();
   if (roster_.names_folders()) join();
+  if (!may_extend_stream()) review_own_stream(turn);
   if (std::holds_alternative<Multicast>(mode_)) {
     deliver(turn.out);
   } else if (supports_terms() && !is_mixed_) {
@@ -296,15 +301,18 @@ void Lamport::tell(Out& out) {
   }
   said_.clear();
   if (!clock_.may_tell()) return;
+  const auto stamped = [&](NodeId stream) {
+    return may_extend_stream() ? log_.last(stream) : unknown_count;
+  };
   for (auto& effect : held_) {
     const auto seal = [&](auto& any) { any.time = clock_.time(); };
     if (auto* sent = std::get_if<Send<Message>>(&effect)) {
       std::visit(seal, sent->message);
       if (auto* holding = std::get_if<Holding>(&sent->message); holding != nullptr && is_multicast)
-        holding->stamped = log_.last(self_);
+        holding->stamped = stamped(self_);
       if (auto* named = std::get_if<MemberHolding>(&sent->message);
           named != nullptr && is_multicast)
-        named->stamped = log_.last(named->stream);
+        named->stamped = stamped(named->stream);
     } else {
       std::visit(seal, std::get<Answer<Reply>>(effect).reply);
     }

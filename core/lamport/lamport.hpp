@@ -20,7 +20,9 @@
 // Members are the nodes 1..count for good, or whom rosters name (members.cpp); then a limit may
 // drop the oldest messages (retention.hpp), and with them the memory that they were posted.
 //
-// Refuses: liars, and disks that forget a part. What is kept is in memory as well.
+// A node whose disk has lost its last entries copies them back (own_stream.cpp).
+//
+// Refuses: liars, and disks that forget anything else. What is kept is in memory as well.
 #pragma once
 
 #include <algorithm>
@@ -74,6 +76,8 @@ class Lamport {
   }
   // Otherwise what it would have to stamp itself is answered Busy.
   [[nodiscard]] bool may_stamp() const;
+  // Entries that this node has stamped, that a peer holds, and that are not on this node's disk.
+  [[nodiscard]] std::uint64_t lost_entries() const;
   [[nodiscard]] std::uint64_t obsolete() const { return obsolete_; }
   [[nodiscard]] LamportTime time() const { return clock_.time(); }
   [[nodiscard]] const Log& log() const { return log_; }
@@ -180,6 +184,9 @@ class Lamport {
     friend bool operator==(const Written&, const Written&) = default;
   };
 
+  // Unverified: peers may hold more of it. Used: it has grown, or got a term, since the start.
+  enum class OwnStream : std::uint8_t { unverified, verified, used };
+
   // lamport.cpp
   void start(Turn turn, const std::vector<Record>& records);
   void receive(Turn turn, NodeId from, const Message& message);
@@ -200,6 +207,16 @@ class Lamport {
   [[nodiscard]] bool is_heard(Instant now, const Seat& seat) const;
   [[nodiscard]] bool is_handed_over(const Seat& from) const;
   [[nodiscard]] bool may_join(Instant now, const Seat& newcomer) const;
+
+  // own_stream.cpp
+  [[nodiscard]] bool has_heard_quorum_since_restart() const;
+  void review_own_stream(Turn turn);
+  [[nodiscard]] bool may_extend_stream() const {
+    return own_stream_ != OwnStream::unverified && !lacks_own_since_;
+  }
+  [[nodiscard]] bool copies_back() const {
+    return own_stream_ != OwnStream::used && lacks_own_since_;
+  }
 
   // dropping.cpp
   void drop_oldest(Instant now);
@@ -223,8 +240,6 @@ class Lamport {
   void follow(Turn turn);
 
   // claiming.cpp
-  template <class Agrees>
-  [[nodiscard]] bool is_quorum(const Agrees& agrees) const;
   void pursue_term(Instant now);
   void claim_term(Instant now);
   void propose_view();
@@ -292,7 +307,7 @@ class Lamport {
   // copying.cpp
   void hear(Turn turn, NodeId from, const Holding& holding);
   void hear(Turn turn, NodeId from, const MemberHolding& holding);
-  void heard(Instant now, NodeId from, Promise promise, bool asks);
+  void heard(Turn turn, NodeId from, Promise promise, bool asks);
   void take(Turn turn, NodeId from, const MemberCopies& copies);
   void take(Turn turn, NodeId from, LamportTime told, const std::vector<Entry>& entries);
   [[nodiscard]] bool fits(LamportTime told, const Entry& entry) const;
@@ -325,6 +340,8 @@ class Lamport {
   void deliver(Out& out);
   Stamp show(Place place, Out& out);
 
+  template <class Agrees>
+  [[nodiscard]] bool is_quorum(const Agrees& agrees) const;
   [[nodiscard]] bool is_peer(NodeId node) const {
     return std::binary_search(others_.begin(), others_.end(), node);
   }
@@ -401,6 +418,22 @@ class Lamport {
   Counts backlog_;              // committed, and perhaps still missing here
   Instant backlog_since_;
   std::uint32_t announcements_ = 0;  // of commits, since the latest tick
+
+  OwnStream own_stream_ = OwnStream::verified;
+  LamportTime restart_time_;
+  std::optional<Instant> lacks_own_since_;  // see lost_entries()
 };
+
+// This node always agrees with itself.
+template <class Agrees>
+bool Lamport::is_quorum(const Agrees& agrees) const {
+  const auto is_majority = [&](const Seats& seats) {
+    const auto count = std::count_if(seats.begin(), seats.end(), [&](const Seat& seat) {
+      return held_by(seat) != nullptr && (seat.node == self_ || agrees(peers_[seat.node]));
+    });
+    return static_cast<std::size_t>(count) > seats.size() / 2;
+  };
+  return is_majority(roster_.voters) && (!roster_.is_joint() || is_majority(roster_.outgoing));
+}
 
 }  // namespace lockstep::lamport

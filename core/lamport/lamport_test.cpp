@@ -281,8 +281,8 @@ TEST_CASE("multicast: after a restart a long log is delivered in several steps")
   std::vector<Record> records{ClockBound{LamportTime(count)}};
   for (std::uint64_t i = 1; i <= count; ++i) records.emplace_back(entry(i, n1, i, i));
   Rig rig(n1, Mode::multicast, records);
-  rig.hold(n2, numbers(count, 0, 0), LamportTime(count));
-  rig.hold(n3, numbers(count, 0, 0), LamportTime(count));
+  rig.hold(n2, numbers(count, 0, 0), LamportTime(count + 2));
+  rig.hold(n3, numbers(count, 0, 0), LamportTime(count + 2));
   CHECK(rig.machine.log().order().size() == 4096);
   rig.tick();
   rig.tick();

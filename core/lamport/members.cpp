@@ -89,13 +89,15 @@ void Lamport::begin_stream() {
   do {
     stream_ = NodeId(static_cast<std::uint32_t>(mark++ % marks + 1) << node_bits | self_.value());
   } while (is_taken());
+  own_stream_ = OwnStream::verified;
+  lacks_own_since_.reset();
   due_ = Due::binding;
 }
 
 // Stamped by a clock that has slept, a message would be the oldest and the first to be dropped.
 bool Lamport::may_stamp() const {
   const bool is_up_to_date = config_.keep_bytes == 0 || has_heard_ || roster_.voters.size() == 1;
-  return stream_ != nobody && holds_copies() && is_up_to_date;
+  return stream_ != nobody && holds_copies() && is_up_to_date && !lacks_own_since_;
 }
 
 // Null where that node has another folder.

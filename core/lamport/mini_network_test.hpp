@@ -47,6 +47,12 @@ class MiniNetwork {
     for (NodeId id(1); id <= highest(); ++id) start(id);
   }
   void crash(NodeId id) { at(id).machine.reset(); }
+  // Crashes the node, whose disk loses its last `count` entries and all records after them.
+  void lose_entries(NodeId id, std::size_t count) {
+    crash(id);
+    for (auto& records = at(id).durable; count > 0; records.pop_back())
+      count -= std::holds_alternative<Entry>(records.back()) ? 1U : 0U;
+  }
   void fill_disk(NodeId id, bool is_full) {
     at(id).is_full = is_full;
     give(id, Sampled{{.disk_latency = {}, .disk_full = is_full}});

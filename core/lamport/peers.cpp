@@ -9,8 +9,9 @@ namespace {
 void note_held(Peers::Peer& peer, NodeId stream, Number number, bool asks, bool resends) {
   Number& held = peer.held[stream];
   Number& sent = peer.sent[stream];
+  const bool has_lost = number < held;
   held = asks ? number : std::max(held, number);
-  sent = asks && resends ? held : std::max(sent, held);
+  sent = asks && (resends || has_lost) ? held : std::max(sent, held);
 }
 
 }  // namespace
@@ -43,6 +44,9 @@ void Peers::heard(NodeId node, const MemberHolding& holding, bool resends) {
   const bool asks = holding.asks && holding.time >= peer.reported;
   peer.reported = std::max(peer.reported, holding.time);
   if (asks && resends) peer.sent = peer.held;  // also of streams that it has nothing of
+  for (const auto& [stream, held] : peer.held) {
+    if (asks && holding.held.find(stream) == nullptr) note_held(peer, stream, {}, asks, resends);
+  }
   for (const auto& [stream, number] : holding.held) note_held(peer, stream, number, asks, resends);
   if (!peer.brought && holding.roster == roster_) peer.brought = holding.held;
 }
@@ -51,7 +55,9 @@ Counts Peers::pass_over_dropped(NodeId node, const Log& log) {
   Peer& peer = (*this)[node];
   Counts lacked;
   for (const auto& [stream, durable] : log.durable()) {
-    if (peer.known && stream != peer.stream && count_of(peer.sent, stream) < log.dropped(stream))
+    const Number sent = count_of(peer.sent, stream);
+    if (peer.known && (stream != peer.stream || sent < peer.own_wanted) &&
+        sent < log.dropped(stream))
       lacked[stream] = peer.sent[stream] = log.dropped(stream);
   }
   return lacked;
@@ -74,9 +80,10 @@ std::vector<Entry> Peers::next(NodeId node, const Log& log, NodeId only, Limits 
   room = std::min<std::uint64_t>(room, limits.entries);
   std::size_t bytes = 0;
   for (const auto& [stream, durable] : log.durable()) {
-    if (stream == peer.stream || (only != nobody && stream != only)) continue;
+    const Number last = stream == peer.stream ? std::min(durable, peer.own_wanted) : durable;
+    if (last == Number() || (only != nobody && stream != only)) continue;
     Number& sent = peer.sent[stream];
-    for (; room > 0 && sent < durable; --room) {
+    for (; room > 0 && sent < last; --room) {
       const Entry& entry = log.at(stream, sent.next());
       if (bytes + entries.size() * Log::entry_bytes >= limits.window) return entries;
       bytes += entry.text.size();

@@ -47,6 +47,8 @@ class Peers {
     std::optional<ViewPosition> position = {};  // of its committed view
     ViewPosition announced = {};                // to it, of this node's committed view
     bool is_note_owed = false;                  // it does not know this node's position
+    // The end of its own stream here, when it last asked. If it holds less, it has lost entries.
+    Number own_wanted = {};
     friend bool operator==(const Peer&, const Peer&) = default;
   };
 

@@ -76,7 +76,8 @@ void Lamport::stamp_if_due(const Origin& origin, Pending& post, Out& out) {
     is_due = claim_ && claim_->is_rival && agreement_.accepted.term != claim_->term &&
              log_.find(origin) == nullptr;
   }
-  if (!is_due || stream_ == nobody) return;
+  if (!is_due || stream_ == nobody || !may_extend_stream()) return;
+  own_stream_ = OwnStream::used;
   post.may_be_known = true;
   post.stamp = {clock_.tick(), stream_};
   out.emplace_back(Notify<Notice>{Stamped{post.stamp, origin}});

@@ -38,7 +38,8 @@ void Lamport::pump(Instant now) {
     std::uint64_t sent = stream_ == nobody ? 0 : copy_to(now, node, stream_, 0);
     if (multicast && !relays) continue;
     for (const auto& [stream, durable] : log_.durable()) {
-      if (stream != stream_ && !is_sent_by_owner(now, stream))
+      if (stream == peer.stream ? count_of(peer.sent, stream) < peer.own_wanted
+                                : stream != stream_ && !is_sent_by_owner(now, stream))
         sent = copy_to(now, node, stream, sent);
     }
   }

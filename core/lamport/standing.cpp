@@ -17,6 +17,8 @@ Obstacle Lamport::disk_obstacle(Instant now) const {
 // A leader cannot stamp before it has the whole log. If that takes long, a voter that has the log
 // leads meanwhile.
 bool Lamport::is_behind(Instant now) const {
+  if (lacks_own_since_ && now - *lacks_own_since_ >= config_.election.heartbeat_timeout)
+    return true;
   if (is_mixed_ || now - backlog_since_ < config_.election.heartbeat_timeout) return false;
   return std::any_of(roster_.voters.begin(), roster_.voters.end(), [&](const Seat& voter) {
     const Counts* const held = held_by(voter);

@@ -36,11 +36,11 @@ bool may_be_unwritten(std::string_view bytes, std::size_t at) {
 }
 
 // Whether all of a frame of this log has been written at `offset`. A zero at its start may be from
-// an interrupted repair of a torn frame.
+// an interrupted repair of a torn frame. The damaged bit may be one of the salt.
 bool is_complete(std::string_view bytes, std::size_t offset, std::uint32_t salt) {
   const std::string_view frame = bytes.substr(offset);
   if (frame.size() < frame_overhead + log_record_head ||
-      little_endian<std::uint32_t>(frame, frame_overhead) != salt)
+      std::popcount(little_endian<std::uint32_t>(frame, frame_overhead) ^ salt) > 1)
     return false;
   const std::size_t size = frame_overhead - 1 + little_endian<std::uint32_t>(frame, 0);
   return size <= frame.size() && frame.front() != '\0' &&

@@ -54,7 +54,8 @@ void check_request(const PayloadType& request) {
   static const std::set<std::string> timing{"at",   "every", "random", "when", "after",
                                             "from", "until", "times",  "for"};
   const std::string named = "the request " + sim::in_quotes(request.name);
-  if (timing.contains(request.name) || sim::find_fault_spec(request.name) != nullptr)
+  const sim::FaultSpec* const fault = sim::find_fault_spec(request.name);
+  if (timing.contains(request.name) || (fault != nullptr && !fault->yields_to_request))
     throw std::invalid_argument(named + " has a name that scenarios use for faults; rename it");
   if (request.name.empty() || request.name.find(' ') != std::string::npos)
     throw std::invalid_argument(named + " needs a name of one word");

@@ -231,7 +231,10 @@ sim::FaultKind fault_kind(const std::string& name, const Description& descriptio
   }
   if (name == "crash" && !allows(description, "restart")) return sim::told("crash");
   if (name == "crash" && !description.durable) return sim::crash_without_disk();
-  return sim::usual({name}).front();
+  sim::FaultKind kind = sim::usual({name}).front();
+  // Nothing says which records of a user's protocol other nodes have.
+  kind.spoils = kind.spoils || name == "lose_tail";
+  return kind;
 }
 
 // Each of the simulator's coverage conditions, with the fault that leads to it.
@@ -262,7 +265,8 @@ constexpr std::pair<std::string_view, std::string_view> causes[] = {
     {"misdirected", "misdirect"},
     {"sync_failed", "fail_sync"},
     {"disk_stalled", "stall_disk"},
-    {"disk_full", "full_disk"}};
+    {"disk_full", "full_disk"},
+    {"tail_lost", "lose_tail"}};
 
 void check_ranges(const Fuzzing& fuzzing) {
   if (fuzzing.min_nodes < 1 || fuzzing.min_nodes > fuzzing.max_nodes || fuzzing.max_nodes > 1000)

@@ -124,6 +124,9 @@ struct FaultSpec {
   std::uint32_t least_nodes = 1;
   bool (*fits)(const Stage&) = nullptr;         // what else a scenario must be for it
   Lasts (*drawn_lasts)(const Json&) = nullptr;  // where that depends on what was drawn
+
+  // Released protocols may have a request with this key, which then keeps its meaning.
+  bool yields_to_request = false;
 };
 
 // Words for some of the above.

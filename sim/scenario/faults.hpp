@@ -103,10 +103,14 @@ struct SlowProcessor {
 struct DiskFault {
   // stall: no sync ends. full: what needs room is refused. fail_sync: the next sync fails, and the
   // node ends. flip: one bit of what is durable. misdirect: the next write lands elsewhere.
-  enum class Kind : std::uint8_t { stall, full, fail_sync, flip, misdirect };
+  // The last two crash the node first. flip_last: one bit of its last record changes. lose_tail:
+  // its last durable records disappear.
+  enum class Kind : std::uint8_t { stall, full, fail_sync, flip, misdirect, flip_last, lose_tail };
   std::vector<Target> who;
   Kind kind = Kind::flip;
-  static const FaultSpec specs[5];
+  std::uint32_t records = 1;  // the most that lose_tail removes
+  bool unreplicated = false;  // lose_tail also removes records that no intact majority has
+  static const FaultSpec specs[7];
 };
 struct ClockFault {
   std::vector<Target> who;

@@ -63,9 +63,16 @@ void read_lasts(const Value& value, Fault& fault) {
   if (*fault.lasts <= Duration(0)) value.fail(R"(must be above zero; write it as "1..5 s")");
 }
 
+bool is_request(const FaultSpec& spec, const ParseContext& context) {
+  return spec.yields_to_request &&
+         std::ranges::count(context.format.verbs, std::string_view(spec.key)) > 0;
+}
+
 std::vector<std::string> action_names(const ParseContext& context) {
   std::vector<std::string> names;
-  for (const FaultSpec* spec : context.tables->fault_specs()) names.emplace_back(spec->key);
+  for (const FaultSpec* spec : context.tables->fault_specs()) {
+    if (!is_request(*spec, context)) names.emplace_back(spec->key);
+  }
   names.insert(names.end(), context.format.verbs.begin(), context.format.verbs.end());
   if (means_timer(fire_key, context)) names.emplace_back(fire_key);
   return names;
@@ -111,6 +118,7 @@ std::string read_action(Reader& reader, const ParseContext& context, Fault& faul
     }
     found = key;
     const FaultSpec* spec = context.tables->find_fault_spec(key);
+    if (spec != nullptr && is_request(*spec, context)) spec = nullptr;
     if (spec != nullptr && spec->needs_disk && !context.format.has_records) {
       value->fail_at_key("the protocol " + context.format.name +
                          " stores nothing on disk; leave this out");

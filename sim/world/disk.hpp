@@ -98,6 +98,18 @@ class NodeDisk {
   }
 
   // REQUIRES, as for all below: crashed, or nothing written yet.
+  bool flip_last(Random& random) {
+    if (damaged_) return false;
+    return damaged_ = log_.flip_last(random);
+  }
+  // Returns how many records were lost. Released records stay, because those that replaced them may
+  // be among the lost ones.
+  std::size_t lose_tail(std::size_t most) {
+    const std::size_t deleted = std::max(gone_, freed_);
+    const std::size_t lost = log_.lose_tail(most, deleted - freed_);
+    if (lost > 0) released_ = deleted;
+    return lost;
+  }
   void wipe() {
     log_ = {};
     found_ = gone_ = released_ = freed_ = 0;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <vector>
 
 #include "core/base/check.hpp"
 #include "core/wire/frame.hpp"
@@ -11,6 +12,21 @@ namespace {
 
 // A frame with this many bytes of a record is continued by the next frame.
 constexpr std::size_t continued_record_bytes = wire::largest_payload - wire::log_record_head;
+
+// Whether the zeros in a frame could hide that the byte at `changed` is wrong. This does not ask
+// the scanner, whose mistakes the fault is meant to find.
+bool resembles_torn_write(std::string_view bytes, std::size_t begin, std::size_t end,
+                          std::size_t changed) {
+  constexpr std::size_t longest_short_frame = 4096;
+  const auto is_unwritten = [&](std::size_t at) {
+    return wire::all_zero(bytes.substr(at, wire::sector_bytes - at % wire::sector_bytes));
+  };
+  if (is_unwritten(changed)) return true;
+  if (end - begin <= longest_short_frame) return false;
+  const std::string_view frame = bytes.substr(begin, end - begin);
+  return frame.front() == '\0' || is_unwritten(end - 1) ||
+         frame.find(std::string(wire::sector_bytes, '\0')) != std::string_view::npos;
+}
 
 }  // namespace
 
@@ -76,6 +92,36 @@ bool DiskImage::flip(Random& random) {
   char& byte = bytes_[at];
   byte = static_cast<char>(byte ^ static_cast<char>(1 << random.below(8)));
   return true;
+}
+
+bool DiskImage::flip_last(Random& random) {
+  const auto frame = wire::read_log_record(std::string_view(bytes_).substr(last_));
+  const auto* const whole = std::get_if<wire::LogFrame>(&frame);
+  if (whole == nullptr) return false;
+  const std::size_t at = last_ + random.below(whole->size);
+  const char before = bytes_[at];
+  bytes_[at] = static_cast<char>(before ^ static_cast<char>(1 << random.below(8)));
+  if (resembles_torn_write(bytes_, last_, last_ + whole->size, at)) {
+    bytes_[at] = before;
+    return false;
+  }
+  doubt();
+  return true;
+}
+
+std::size_t DiskImage::lose_tail(std::size_t most, std::size_t kept) {
+  if (most == 0) return 0;
+  std::vector<std::size_t> starts;
+  doubt();
+  const bool is_damaged =
+      recover([&](std::size_t at, const wire::LogRecord&) { starts.push_back(at); }).damaged;
+  doubt();
+  if (is_damaged || starts.size() <= kept) return 0;
+  const std::size_t lost = std::min(most, starts.size() - kept);
+  bytes_.resize(starts[starts.size() - lost]);
+  (void)recover([](std::size_t, const wire::LogRecord&) {});  // finds the new end
+  doubt();
+  return lost;
 }
 
 wire::LogEnd DiskImage::recover(const wire::LogSink& sink) {

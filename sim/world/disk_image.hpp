@@ -27,10 +27,15 @@ class DiskImage {
   // written before, so that there is nowhere else: then nothing lands, and the batch still waits.
   bool land_elsewhere(Random& random);
 
-  // Changes one bit before the last record that is whole, wherever that landed; damage to the last
-  // one looks like a torn write (docs/reference/storage.md, "Limits"). False when there is nothing
-  // before it, or it is the last one that would be hit.
+  // Changes one bit before the last record that is whole, wherever that landed. False when there is
+  // nothing before it, or it is the last one that would be hit.
   bool flip(Random& random);
+  // Changes one bit of that last record. False when there is none, or the result would look like a
+  // torn write (docs/reference/storage.md, "Limits").
+  bool flip_last(Random& random);
+  // Removes up to `most` records from the end, but none of the first `kept`, and returns their
+  // number. A damaged log loses none.
+  std::size_t lose_tail(std::size_t most, std::size_t kept);
 
   // What a start reads: the records behind the sound ones. A torn tail is cut: what lands next
   // comes behind the last whole record. After damage nothing is changed.

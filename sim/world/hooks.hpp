@@ -241,6 +241,14 @@ concept add_signs = requires {
   &P::Watch::add_signs;
 };
 
+// How many of a node's last records an intact majority of the other nodes has as well. `others` is
+// indexed by node, and has no records for the node itself and for altered disks. It is not listed.
+template <class P>
+concept replicated_tail = requires(const std::vector<typename Alphabet<P>::Record>& own,
+                                   const std::vector<std::decay_t<decltype(own)>>& others) {
+  { P::replicated_tail(own, others) } -> std::same_as<std::size_t>;
+};
+
 // When the cluster serves (serving.hpp). The simulator asks again after a fault, a start or a
 // change of leader, and whenever Watch::service_changes() returns another number. Without this
 // hook, the answer is that of service_without_quorum(). It is not listed either.

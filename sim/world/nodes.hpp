@@ -42,6 +42,8 @@ struct SimulatedNode {
   std::vector<bool> copy_talks_to;  // by endpoint; empty: both talk to all
   std::uint32_t original = 0;       // of a second copy: whose
 
+  std::uint64_t last_obsolete_message = 0;  // messages up to this one no longer reach the node
+
   // Moved where the list of nodes grows, never copied.
   SimulatedNode() = default;
   SimulatedNode(SimulatedNode&&) noexcept = default;

@@ -56,6 +56,15 @@ class RecordLog {
     return image_.flip(random);
   }
 
+  bool flip_last(Random& random) {
+    write_out();
+    return image_.flip_last(random);
+  }
+  std::size_t lose_tail(std::size_t most, std::size_t kept) {
+    write_out();
+    return image_.lose_tail(most, kept);
+  }
+
   // The number of records at the end of the log that are not yet framed.
   [[nodiscard]] std::size_t unframed() const { return packed_ends_.size() + fresh_.size(); }
   // Deletes all but the last `count` records. REQUIRES: count <= unframed().

@@ -99,12 +99,23 @@ void MessagesDriver::log_obstacle() {
               fmt::format("messages_stands_aside{{reason={}}}", name_of(obstacle)));
 }
 
+void MessagesDriver::log_loss() {
+  const std::uint64_t lost = machine().lost_entries();
+  if (std::exchange(lacks_own_, lost > 0) == (lost > 0)) return;
+  if (lost == 0) return log_.info("copied the lost messages back from another member");
+  log_.warning(
+      "this member's disk has lost messages that it had stamped, so it stamps none until it has "
+      "copied them back; check the disk, and replace the member if this lasts",
+      {{"messages", lost}});
+}
+
 void MessagesDriver::end_of_burst(Duration sync) {
   synced(sync);
   if (const bool full = is_full(); started_ && std::exchange(reported_full_, full) != full)
     report_disk(full);
   deliver_deferred();
   log_obstacle();
+  log_loss();
   if (store_.releases() && store_.durable() >= before_)
     store_.release_oldest(recovered_.in_log(machine().obsolete()));
   if (machine().obsolete() == 0) return;

@@ -64,6 +64,7 @@ class MessagesDriver final : public ServiceDriver<lamport::Lamport> {
   void written(const lamport::Record& record) override;
   void deliver_deferred();
   void log_obstacle();
+  void log_loss();
   void hear(const bully::Notice& notice);
   void note_shown(lamport::Stamp stamp);
 
@@ -79,6 +80,7 @@ class MessagesDriver final : public ServiceDriver<lamport::Lamport> {
   std::size_t deferred_bytes_ = 0;
   bool reported_full_ = false;
   lamport::Obstacle obstacle_ = lamport::Obstacle::none;  // as last logged
+  bool lacks_own_ = false;                                // the same
   std::set<lamport::Stamp> late_;
   std::map<NodeId, Timeline> shown_;  // by stream, of Lamport times
   Counts counts_;

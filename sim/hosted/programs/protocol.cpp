@@ -26,7 +26,7 @@ ProtocolFormat programs_format() {
   format.witnesses = with_those_of_the_world({"killed"}, true);
   for (const char* impossible :
        {"kept_silent", "lied", "equivocated", "replayed", "forged", "twins", "torn_tail",
-        "start_refused", "bit_flipped", "misdirected"})
+        "start_refused", "bit_flipped", "misdirected", "tail_lost"})
     std::erase(format.witnesses, impossible);
   format.rules = client_rules();
   format.rules.insert(format.rules.end(),

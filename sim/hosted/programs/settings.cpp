@@ -294,7 +294,7 @@ void refuse_unsupported(Reader& top, const Scenario& scenario) {
     for (const char* key : {"traitor", "twins"}) {
       if (const auto value = fault.object().take(key)) refuse(*value, "whose messages are opaque");
     }
-    for (const char* key : {"flip", "misdirect"}) {
+    for (const char* key : {"flip", "misdirect", "flip_last", "lose_tail"}) {
       if (const auto value = fault.object().take(key))
         refuse(*value, "whose disks keep data intact");
     }

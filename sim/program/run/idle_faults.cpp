@@ -33,6 +33,8 @@ constexpr SignOfEffect signs_of_faults[] = {
     {"clog", "message_clogged", without_messages},
     {"fail_sync", "sync_failed", without_writes},
     {"flip", "bit_flipped", "the disk had no record"},
+    {"flip_last", "bit_flipped", "the disk had no record whose damage would show"},
+    {"lose_tail", "tail_lost", "the disk had no last record that could be lost"},
     {"misdirect", "misdirected", without_writes},
     {"stall_disk", "disk_stalled", without_writes},
     {"full_disk", "disk_full", nullptr},  // a node that learns of it may stop writing

@@ -165,7 +165,7 @@ std::vector<FaultKind> advanced_bully_survives() {
                       "slow_disk", "stall_disk", "full_disk", "fail_sync", "flip",      "misdirect",
                       "crash",     "pause",      "clock",     "heal",      "restart"});
   for (const char* verb : {"start_election", "hand_over", "act"}) kinds.push_back(told(verb));
-  for (const FaultKind& kind : usual({"traitor", "twins"})) kinds.push_back(kind);
+  for (const FaultKind& kind : usual({"traitor", "twins", "flip_last"})) kinds.push_back(kind);
   kinds.push_back({"checkpoint", draw_nodes, Lasts::no, {}});
   for (const FaultKind& kind : faults_of_members()) kinds.push_back(kind);
   return kinds;
@@ -240,7 +240,8 @@ std::optional<Duration> election_action_owed(const Scenario& scenario, const Har
 
 Attacks advanced_bully_attacks() {
   return {.survives = advanced_bully_survives(),
-          .unreachable = {{"forged", "the transport authenticates senders"}},
+          .unreachable = {{"forged", "the transport authenticates senders"},
+                          {"tail_lost", "no other member has a copy of a member's votes"}},
           .roles = {"coordinator", "follower"},
           .draw_settings = draw_advanced_bully_settings,
           .draw_workload = draw_advanced_bully_workload,

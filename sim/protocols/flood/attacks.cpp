@@ -247,6 +247,7 @@ std::vector<FaultKind> flood_survives() {
                       "crash",     "pause",      "clock",     "heal",      "restart",   "wipe"});
   for (const char* verb : {"log_out", "log_in"}) kinds.push_back(told(verb, {"log_in"}));
   kinds.push_back({"checkpoint", draw_nodes, Lasts::no, {}});
+  kinds.push_back(usual({"flip_last"}).front());
   return kinds;
 }
 
@@ -277,6 +278,7 @@ Attacks flood_attacks() {
                {"replayed", "malicious peers are generated through config.rogues instead"},
                {"forged", "the transport authenticates senders"},
                {"twins", "each peer has a single position in the topology"},
+               {"tail_lost", "no other peer has a copy of a peer's records"},
                {"false_manifest", "simulated malicious peers do not forge manifests"}},
           .roles = {"random"},
           .draw_settings = draw_flood_settings,

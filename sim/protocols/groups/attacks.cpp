@@ -250,7 +250,7 @@ Attacks attacks() {
               .outlives_bad_disks = true};
   for (const char* verb : {"move_shard", "balance", "hand_over", "snapshot"})
     all.survives.push_back(told(verb));
-  for (const FaultKind& kind : usual({"throttle", "flip", "misdirect"}))
+  for (const FaultKind& kind : usual({"throttle", "flip", "misdirect", "flip_last", "lose_tail"}))
     all.survives.push_back(kind);
   all.unreachable.push_back({"kept_silent", "covered by fuzzing the raft protocol"});
   all.survives.push_back(faults_of_members().front());  // wipe

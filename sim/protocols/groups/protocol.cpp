@@ -9,6 +9,7 @@
 #include "sim/protocols/groups/journal/replayed_store.hpp"
 #include "sim/protocols/groups/news.hpp"
 #include "sim/protocols/groups/operator.hpp"
+#include "sim/protocols/groups/replicated_tail.hpp"
 #include "sim/protocols/raft/clients.hpp"
 #include "sim/protocols/raft/format.hpp"
 #include "sim/protocols/store/format.hpp"
@@ -67,6 +68,7 @@ struct SimulatedGroups {
   static std::string flaw_in(const std::vector<groups::Record>& records) {
     return groups::flaw_in(records);
   }
+  static constexpr auto replicated_tail = sharded::replicated_tail;
 
   // Each group has its terms; the node has none.
   static RoleView role(const Machine& node) {

@@ -150,6 +150,7 @@ std::vector<FaultKind> lamport_survives() {
                       "crash",     "pause",      "clock",     "heal",      "restart"});
   kinds.push_back(told("start_election"));
   for (const FaultKind& kind : faults_of_members()) kinds.push_back(kind);
+  for (const FaultKind& kind : usual({"flip_last", "lose_tail"})) kinds.push_back(kind);
   return kinds;
 }
 

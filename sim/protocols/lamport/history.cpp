@@ -9,8 +9,10 @@ void LamportRules::append_to(std::string& key) const {
   const auto& [mode, vector_clocks, nodes, rosters, lost, dropped, stamps, places, order, answered,
                quiet, broken, has_compared, unreported] = *this;
   append_key(key, rosters, lost, dropped, stamps, places, order, answered);
-  for (const auto& [time, this_step, issued, writes, folder, durable, delivered, length] : nodes) {
-    append_key(key, time, this_step, issued, folder, durable, delivered, length, writes.size());
+  for (const auto& [time, this_step, issued, writes, folder, durable, lost_tail, delivered,
+                    length] : nodes) {
+    append_key(key, time, this_step, issued, folder, durable, lost_tail, delivered, length,
+               writes.size());
     for (const auto& [record, stream, number, stamp, vector_clock, first] : writes)
       append_key(key, record, stream, number, stamp, first);
   }

@@ -7,6 +7,7 @@
 #include "sim/protocols/lamport/attacks.hpp"
 #include "sim/protocols/lamport/format.hpp"
 #include "sim/protocols/lamport/news.hpp"
+#include "sim/protocols/lamport/replicated_tail.hpp"
 #include "sim/world/protocol.hpp"
 #include "sim/world/roster_operator.hpp"
 #include "sim/world/world.hpp"
@@ -42,6 +43,7 @@ struct LamportProtocol {
   static std::string flaw_in(const std::vector<lamport::Record>& records) {
     return lamport::flaw_in(records);
   }
+  static constexpr auto replicated_tail = replicated_lamport_tail;
   static bool needs_room(const lamport::Message& message) { return lamport::needs_room(message); }
   static std::optional<lamport::Reply> busy(const lamport::Request& request) {
     const auto* post = std::get_if<lamport::Post>(&request);

@@ -38,15 +38,19 @@ void LamportRules::started(NodeId id, const std::vector<lamport::Record>& durabl
     lost_[{id, std::exchange(node.folder, folder)}] = node.durable;
     node.told = {};
     causes_.replaced(id.value() - 1);
+    node.durable = node.lost_tail = {};
   }
   node.issued = RecordSeq{};
   const auto lost = std::exchange(node.writes, {});
   node.delivered = node.shown = 0;
   causes_.crashed(id.value() - 1);
-  node.durable = lamport::summary_in(durable).dropped;
+  const lamport::Counts before = std::exchange(node.durable, lamport::summary_in(durable).dropped);
   for (const auto& record : durable) {
     if (const auto* entry = std::get_if<lamport::Entry>(&record))
       raise(node.durable, entry->stamp.node, entry->number);
+  }
+  for (const auto& [stream, number] : before) {
+    if (number > lamport::count_of(node.durable, stream)) raise(node.lost_tail, stream, number);
   }
   // What it stamped and neither kept nor sent was nobody's.
   for (const Write& write : lost) {
@@ -191,7 +195,8 @@ bool LamportRules::holds(const lamport::Counts& counts, Origin origin) const {
 std::size_t LamportRules::copies(const Seats& of, Origin origin) const {
   return static_cast<std::size_t>(std::count_if(of.begin(), of.end(), [&](const Seat& seat) {
     const Node& node = nodes_[seat.node.value() - 1];
-    if (seat.folder == FolderId() || seat.folder == node.folder) return holds(node.durable, origin);
+    if (seat.folder == FolderId() || seat.folder == node.folder)
+      return holds(node.durable, origin) || holds(node.lost_tail, origin);
     return lost_.contains(seat) && holds(lost_.at(seat), origin);
   }));
 }

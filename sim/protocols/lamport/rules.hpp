@@ -96,6 +96,7 @@ class LamportRules {
     std::deque<Write> writes;              // not known to be durable
     FolderId folder;
     lamport::Counts durable;               // or passed over
+    lamport::Counts lost_tail;             // was durable, until the disk lost it
     std::size_t delivered = 0;             // multicast: in this life
     std::size_t shown = 0;                 // replicated: in this life
   };

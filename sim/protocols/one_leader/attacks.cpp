@@ -158,7 +158,9 @@ Attacks attacks() {
       .outlives_bad_disks = true};
   for (const char* verb : {"campaign", "transfer_leadership", "hand_over"})
     all.survives.push_back(told(verb));
-  for (const FaultKind& kind : usual({"flip", "misdirect"})) all.survives.push_back(kind);
+  for (const FaultKind& kind : usual({"flip", "misdirect", "flip_last"}))
+    all.survives.push_back(kind);
+  all.unreachable.push_back({"tail_lost", "covered by fuzzing the raft and lamport protocols"});
   for (const FaultKind& kind : faults_of_members()) {
     if (kind.name != std::string_view("name_members")) all.survives.push_back(kind);
   }

@@ -97,6 +97,7 @@ Attacks pbft_attacks() {
       .unreachable = {{"bit_flipped", loses},
                       {"misdirected", loses},
                       {"start_refused", loses},
+                      {"tail_lost", loses},
                       {"disk_full", "a replica with a full disk stops, which fail_sync covers"}},
       .roles = {"leader", "follower"},
       .draw_settings = draw_pbft_settings,

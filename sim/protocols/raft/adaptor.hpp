@@ -14,6 +14,7 @@
 #include "sim/protocols/raft/fields.hpp"
 #include "sim/protocols/raft/format.hpp"
 #include "sim/protocols/raft/operator.hpp"
+#include "sim/protocols/raft/replicated_tail.hpp"
 #include "sim/protocols/raft/watch.hpp"
 #include "sim/world/faults/rewrite.hpp"
 #include "sim/world/world.hpp"
@@ -62,6 +63,10 @@ struct RaftProtocol {
   }
   static std::string flaw_in(const std::vector<raft::Record>& records) {
     return raft::flaw_in(records);
+  }
+  static std::size_t replicated_tail(const std::vector<raft::Record>& own,
+                                     const std::vector<std::vector<raft::Record>>& others) {
+    return replicated_raft_tail(own, others);
   }
   // A node whose disk is full tells its machine, which answers clients itself, and turns away what
   // else needs room (node/store/driver.cpp): it goes on to vote.

@@ -268,7 +268,8 @@ std::vector<FaultKind> raft_survives() {
   }
   kinds.push_back(told("campaign"));
   kinds.push_back(told("transfer_leadership"));
-  for (const FaultKind& kind : usual({"heal", "restart"})) kinds.push_back(kind);
+  for (const FaultKind& kind : usual({"heal", "restart", "flip_last", "lose_tail"}))
+    kinds.push_back(kind);
   return kinds;
 }
 

@@ -133,8 +133,10 @@ bool FaultModel::has_window() const {
 std::string FaultModel::action_of(const Json& fault) const {
   for (const auto& [key, value] : fault.items()) {
     if (ends_faults(key) || is_named_in({"change_members", "vitals"}, key)) break;
-    if (find_fault_spec(key) != nullptr || (key == "kill" && !declared_.attacks)) return key;
-    if (key == "fire" && std::ranges::count(declared_.format.verbs, key) == 0) return key;
+    const FaultSpec* const spec = find_fault_spec(key);
+    const bool may_be_request = spec == nullptr ? key == "fire" : spec->yields_to_request;
+    if (may_be_request && std::ranges::count(declared_.format.verbs, key) > 0) continue;
+    if (spec != nullptr || key == "fire" || (key == "kill" && !declared_.attacks)) return key;
   }
   return {};
 }
@@ -274,7 +276,7 @@ void FaultModel::fit_to_scope(Json& fault, Strikes strikes) const {
       written_duration(fault, "for", longest_duration) > left)
     fault["for"] = to_text(left);
   if (hits_only_targets(fault, action) ||
-      is_named_in({"traitor", "twins", "wipe", "flip", "misdirect"}, action))
+      is_named_in({"traitor", "twins", "wipe", "flip", "misdirect", "flip_last"}, action))
     return;
   Dice dice(static_cast<std::uint64_t>(strikes.first.ns()));
   const std::string& target = dice.pick(written_.targets);

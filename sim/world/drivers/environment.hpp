@@ -219,7 +219,8 @@ class Environment final : public FaultableSimulation, public Console<typename P:
     // A message that waited at a paused node has already crossed the link.
     const bool cut =
         item.from != to && !node.pause.kept(events.current) && run.channels.is_cut(item.from, to);
-    if (!node.machine || cut || (item.message <= run.last_obsolete_message && item.message != 0)) {
+    const std::uint64_t obsolete = std::max(run.last_obsolete_message, node.last_obsolete_message);
+    if (!node.machine || cut || (item.message <= obsolete && item.message != 0)) {
       if (item.message != 0)
         run.lose(to, item.message, cut ? &LostMessages::cut : &LostMessages::receiver_down);
       return false;
@@ -335,6 +336,27 @@ class Environment final : public FaultableSimulation, public Console<typename P:
     listener_->wipe(n);
   }
   bool flip(std::uint32_t n) override { return step.nodes[n].disk.flip(run.disk_fault_random); }
+  [[gnu::cold]] bool flip_last(std::uint32_t n) override {
+    return step.nodes[n].disk.flip_last(run.disk_fault_random);
+  }
+  [[gnu::cold]] LostTail lose_tail(std::uint32_t n, const DiskFault& fault) override {
+    LostTail lost{.records = fault.records};
+    if constexpr (provides::replicated_tail<P>) {
+      lost.only_replicated = !fault.unreplicated;
+      if (lost.only_replicated) lost.records = std::min(lost.records, replicated_tail(n));
+    }
+    lost.records = step.nodes[n].disk.lose_tail(lost.records);
+    if (lost.records > 0) step.nodes[n].last_obsolete_message = run.last_message;
+    return lost;
+  }
+  [[gnu::cold]] std::size_t replicated_tail(std::uint32_t n) const {
+    std::vector<Records> others(run.endpoints.nodes);
+    for (std::uint32_t other = 0; other < run.endpoints.nodes; ++other) {
+      if (other != n && !run.faults.is(other, condition::altered_disk))
+        others[other] = read_disk(other).value_or(Records());
+    }
+    return P::replicated_tail(read_disk(n).value_or(Records()), others);
+  }
   void misdirect(std::uint32_t n, bool misdirects) override {
     step.nodes[n].disk.faults.misdirects = misdirects;
   }

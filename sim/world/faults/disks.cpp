@@ -87,6 +87,67 @@ Hold flip(const Fault&, FaultInjector& faults, const std::vector<EndpointSet>& w
   return {};
 }
 
+Hold flip_last(const Fault&, FaultInjector& faults, const std::vector<EndpointSet>& who) {
+  crash(faults, who[0]);
+  for (const auto node : who[0]) {
+    const std::string name = faults.names({{node}});
+    faults.put(node, condition::down);
+    if (!faults.simulation().flip_last(node)) {
+      faults.tell("skipped", "no last record of " + name + " whose damage would show", {});
+      continue;
+    }
+    faults.put(node, condition::altered_disk);
+    faults.saw("bit_flipped");
+    faults.tell("flip_last", "a bit flips in the last record of " + name, {node});
+  }
+  return {.condition = &condition::down, .who = who[0]};
+}
+
+FaultAction read_lose_tail(const Value& value, const ParseContext& context) {
+  constexpr std::uint64_t most_records = 1'000'000;
+  if (!value.json().is_object()) return read_disk_fault<DiskFault::Kind::lose_tail>(value, context);
+  Reader reader = value.object();
+  DiskFault fault{read_nodes(reader.need("who"), context), DiskFault::Kind::lose_tail};
+  fault.records = static_cast<std::uint32_t>(reader.integer("records", 1, 1, most_records));
+  const auto unreplicated = reader.take("unreplicated");
+  fault.unreplicated = unreplicated && unreplicated->boolean();
+  reader.finish();
+  return fault;
+}
+
+Hold lose_tail(const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who) {
+  crash(faults, who[0]);
+  for (const auto node : who[0]) {
+    const std::string name = faults.names({{node}});
+    const auto lost = faults.simulation().lose_tail(node, std::get<DiskFault>(fault.action));
+    faults.put(node, condition::down);
+    if (lost.records == 0) {
+      faults.tell("skipped",
+                  lost.only_replicated ? "no intact majority has the last record of " + name
+                                       : "no record on the disk of " + name + " to lose",
+                  {});
+      continue;
+    }
+    if (!lost.only_replicated) faults.put(node, condition::altered_disk);
+    faults.saw("tail_lost");
+    faults.tell("lose_tail",
+                "the disk of " + name + " loses its last " +
+                    (lost.records == 1 ? "record" : std::to_string(lost.records) + " records"),
+                {node});
+  }
+  return {.condition = &condition::down, .who = who[0]};
+}
+
+Json draw_lose_tail(Dice& dice, const Stage& stage) {
+  Json loss = Json::object();
+  loss["who"] = draw_node(dice, stage);
+  loss["records"] = dice.pick({1, 2, 5, 50});
+  return loss;
+}
+
+constexpr FaultAftermath down_until_restarted{
+    .undone_by = Remedy::restart, .leaves = nullptr, .late = never_late, .survivable = always};
+
 Json draw_slow_disk(Dice& dice, const Stage& stage) {
   Json slow = Json::object();
   slow["who"] = draw_nodes(dice, stage);
@@ -219,6 +280,32 @@ constinit const FaultSpec DiskFault::specs[] = {
      .aftermath =
          {.undone_by = Remedy::none, .leaves = nullptr, .late = never_late, .survivable = always},
      .draw = draw_node,
-     .least_nodes = 3}};
+     .least_nodes = 3},
+    {.key = "flip_last",
+     .read = read_disk_fault<Kind::flip_last>,
+     .lasts = Lasts::may,
+     .needs_disk = true,
+     .strike = flip_last,
+     .end = restart_held,
+     .takes_nodes = true,
+     .corrupts = Corrupts::disk,
+     .story = {.noun = "the disk fault", .looks = Looks::instant},
+     .aftermath = down_until_restarted,
+     .draw = draw_node,
+     .least_nodes = 3,
+     .yields_to_request = true},
+    {.key = "lose_tail",
+     .read = read_lose_tail,
+     .lasts = Lasts::may,
+     .needs_disk = true,
+     .strike = lose_tail,
+     .end = restart_held,
+     .takes_nodes = true,
+     .corrupts = Corrupts::nothing,
+     .story = {.noun = "the loss of records", .looks = Looks::instant},
+     .aftermath = down_until_restarted,
+     .draw = draw_lose_tail,
+     .least_nodes = 3,
+     .yields_to_request = true}};
 
 }  // namespace lockstep::sim

@@ -56,6 +56,12 @@ class FaultableSimulation : public Faultable {
 
   virtual void wipe(std::uint32_t node) = 0;  // REQUIRES: it is down
   virtual bool flip(std::uint32_t node) = 0;  // false when there is nothing whose damage shows
+  virtual bool flip_last(std::uint32_t node) = 0;  // the same; REQUIRES: it is down
+  struct LostTail {
+    std::size_t records = 0;
+    bool only_replicated = false;  // no record was to be lost unless an intact majority has it
+  };
+  virtual LostTail lose_tail(std::uint32_t node, const DiskFault& fault) = 0;  // as flip_last
   virtual void stall_disk(std::uint32_t node, bool stalls) = 0;
   virtual void fill_disk(std::uint32_t node, bool full) = 0;
   virtual void misdirect(std::uint32_t node, bool misdirects) = 0;  // its next write

@@ -18,7 +18,7 @@ FROM = re.compile(rb'"t":(\d+),"node":"([^"]+)"')
 ARRIVAL = re.compile(rb'"to":"([^"]+)","name":"[^"]*","arrives":(\d+)')
 WEATHER = {"lose", "duplicate", "corrupt", "reorder", "delay", "slow_link", "throttle", "clog",
            "slow_disk", "stall_disk", "full_disk", "slow_processor"}
-AT_ONCE = {"clock", "tell", "flip", "misdirect", "wipe", "fail_sync", "change_members"}
+AT_ONCE = {"clock", "tell", "flip", "misdirect", "wipe", "fail_sync", "change_members", "flip_last", "lose_tail"}
 
 
 class RunFolder:
