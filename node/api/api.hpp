@@ -121,6 +121,7 @@ class Api final : public Streams {
   void take_snapshot(Exchange& exchange);
   void read_index(Exchange& exchange);
   void read_backup(Exchange& exchange);
+  void read_backup_of(ServiceId service, Exchange& exchange);
   [[nodiscard]] net::HttpResponse set_faults(const net::HttpRequest& request);
 
   // Streams.

@@ -103,4 +103,10 @@ void Api::read_backup(Exchange& exchange) {
   part == 0 && after != 0 ? await_services(answer, read_part) : read_part();
 }
 
+void Api::read_backup_of(ServiceId service, Exchange& exchange) {
+  const Service* const hosted = services_.find(service);
+  exchange.answer(hosted != nullptr ? hosted->read_backup(exchange.request.body)
+                                    : refused(404, std::string(kind_of(service).missing)));
+}
+
 }  // namespace lockstep::node

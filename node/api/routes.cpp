@@ -137,10 +137,10 @@ constexpr Route table[] = {
      "name after part without_keys bound_leases"},
     {"POST", "/v1/admin/backup/messages", Caller::admin, any_body,
      "Read the next page of this member's message log for a backup",
-     [](MessagesService& log, Exchange& e) { e.answer(log.read_backup(e.request.body)); }},
+     [](Api& api, Exchange& e) { api.read_backup_of(ServiceId::messages, e); }},
     {"POST", "/v1/admin/backup/audit", Caller::admin, any_body,
      "Read the next page of this member's audit trail for a backup",
-     [](ElectionService& part, Exchange& e) { e.answer(part.read_backup(e.request.body)); }},
+     [](Api& api, Exchange& e) { api.read_backup_of(ServiceId::election, e); }},
     {"GET", "/v1/admin/tokens", Caller::admin, no_body, "List the tokens, without their secrets",
      [](Api& api, Exchange& e) { api.list_tokens(e); }},
     {"POST", "/v1/admin/tokens", Caller::admin, any_body, "Create a token and return its secret",
@@ -222,6 +222,17 @@ constexpr Route table[] = {
     {"GET", "/v1/fetches", Caller::files, no_body, "List active and finished fetches",
      [](FilesService& hosted, Exchange& e) { e.answer(hosted.api().fetches()); }},
 };
+
+// lockstepctl backup takes a 404 to mean that the member does not run the service.
+constexpr bool has_backup_route(const ServiceKind& kind) {
+  constexpr std::string_view prefix = "/v1/admin/backup/";
+  return !kind.backup || std::any_of(std::begin(table), std::end(table), [&](const Route& route) {
+    const std::string_view path = route.path.text();
+    return path.starts_with(prefix) && path.substr(prefix.size()) == kind.backup->endpoint;
+  });
+}
+static_assert(std::all_of(std::begin(services::kinds), std::end(services::kinds),
+                          has_backup_route));
 
 }  // namespace
 

@@ -1,5 +1,6 @@
 // Service: a machine beside the store with all that a node needs of it: its log, what travels to
 // it, and what it tells of itself. What is asked of it over HTTP stands in node/api/routes.cpp.
+// The commands that work on stopped members use node/cmd/lockstepctl/offline_service.hpp.
 //
 // Used by one thread at a time: that of `io`.
 #pragma once
@@ -11,6 +12,7 @@
 
 #include "core/base/roster.hpp"
 #include "core/base/time.hpp"
+#include "net/http/server.hpp"
 #include "net/storage/shared_log.hpp"
 #include "net/transport/transport.hpp"
 #include "node/config/config.hpp"
@@ -28,6 +30,13 @@ class Streams {
   virtual void send(const std::string& text) = 0;
   // Among those of GET /v1/events, whether or not somebody watches.
   virtual void add_event(std::string kind, std::string text) = 0;
+};
+
+// What a service's data counts for in the memory budget (node/store/memory_budget.hpp).
+struct MemoryUse {
+  std::uint64_t bytes = 0;
+  std::uint64_t pending = 0;   // of writes that were admitted, and are not among `bytes` yet
+  std::uint64_t retained = 0;  // `bytes`, as the service's retention limit counts them
 };
 
 class Service {
@@ -67,6 +76,11 @@ class Service {
   // These two are called for every health poll, so they must not wait for a disk.
   [[nodiscard]] virtual ServiceHealth health() const = 0;
   [[nodiscard]] virtual ServiceFacts facts() const = 0;
+  // A BackupPage of ServiceKind::backup. The cursor is that of the previous page, or empty.
+  [[nodiscard]] virtual net::HttpResponse read_backup(std::string_view cursor) const = 0;
+  // Called for every write, so it must be cheap. The figure may be too high while it is no more
+  // than `harmless`.
+  [[nodiscard]] virtual MemoryUse memory_use(std::uint64_t harmless) = 0;
   virtual void add_metrics(Exposition& out) const = 0;
   // What the streams hear twice a second: {"NAME":{…}}, or nothing.
   [[nodiscard]] virtual std::string stream_text() = 0;

@@ -9,6 +9,7 @@
 #include "core/groups/system_group.hpp"
 #include "net/storage/folder.hpp"
 #include "net/true_random.hpp"
+#include "node/services/answers.hpp"
 #include "node/services/records.hpp"
 #include "node/services/store_options.hpp"
 #include "node/store/memory_limits.hpp"
@@ -209,6 +210,10 @@ ServiceHealth GroupsService::health() const {
     health.problems.emplace_back(
         "the calendar needs a sharded cluster; run lockstepctl shard, or remove listen.agenda");
   return health;
+}
+
+net::HttpResponse GroupsService::read_backup(std::string_view /*cursor*/) const {
+  return answers::refused(404, "the keys of all groups are in POST /v1/admin/backup; read that");
 }
 
 void GroupsService::add_metrics(Exposition& out) const {

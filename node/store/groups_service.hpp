@@ -65,6 +65,10 @@ class GroupsService final : public Service, public ServiceDriver<groups::Node> {
   [[nodiscard]] ServiceHealth health() const override;
   // The map holds the settings, and the store's backup reads a cut of all groups.
   [[nodiscard]] ServiceFacts facts() const override { return {std::nullopt, std::nullopt}; }
+  [[nodiscard]] net::HttpResponse read_backup(std::string_view cursor) const override;
+  [[nodiscard]] MemoryUse memory_use(std::uint64_t harmless) override {
+    return {.bytes = key_bytes(harmless)};
+  }
   void add_metrics(Exposition& out) const override;
   [[nodiscard]] std::string stream_text() override { return {}; }
   void tell(Streams& streams) override { streams_ = &streams; }

@@ -6,8 +6,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "node/services/files/service.hpp"
-#include "node/services/messages/service.hpp"
+#include "node/services/messages/recovery.hpp"
 #include "node/store/groups_service.hpp"
 #include "node/store/memory_limits.hpp"
 
@@ -32,7 +31,6 @@ MemoryBudget::MemoryBudget(const Config& config, StoreDriver& driver,
     : config_(config),
       driver_(driver),
       services_(services),
-      messages_(services.find<MessagesService>()),
       is_closed_(std::move(is_closed)),
       log_(log),
       safe_budget_(safe_memory_budget(config)),
@@ -52,7 +50,7 @@ MemoryBudget::MemoryBudget(const Config& config, StoreDriver& driver,
 void MemoryBudget::check_retention(std::uint64_t budget) {
   static_assert(message_overhead == 6 * lamport::Log::entry_bytes);
   const std::uint64_t safe = budget / 8;
-  if (messages_ == nullptr || config_.messages.machine.keep_bytes <= safe) return;
+  if (!config_.messages.on || config_.messages.machine.keep_bytes <= safe) return;
   if (std::exchange(has_warned_of_retention_, true)) return;
   log_.warning(
       "short messages can fill the memory budget before any is dropped; lower messages.keep_bytes, "
@@ -71,7 +69,6 @@ void MemoryBudget::tick(Instant now) {
   if (now < next_tick_) return;
   next_tick_ = now + milliseconds(900);
   guarded_.count_more(driver_.replica().store().guarded());
-  if (const auto* files = services_.find<FilesService>()) files_ = files->memory_bytes();
   std::erase_if(peers_, [&members = driver_.members()](const auto& peer) {
     return std::none_of(members.begin(), members.end(),
                         [&](const Member& member) { return member.id == peer.first; });
@@ -135,29 +132,44 @@ void MemoryBudget::combine_peers(Instant now) {
 
 bool MemoryBudget::is_sharded() const { return services_.find<GroupsService>()->runs(); }
 
+MemoryUse MemoryBudget::use_of(MemoryKind kind) const {
+  MemoryUse sum;
+  for (const auto& service : services_.services()) {
+    if (kind_of(service->service()).memory != kind) continue;
+    const MemoryUse use = service->memory_use(store_limit_ / 2);
+    sum = {sum.bytes + use.bytes, sum.pending + use.pending, sum.retained + use.retained};
+  }
+  return sum;
+}
+
 // While a cluster is being sharded, its keys are in the system group and in the data groups.
 std::uint64_t MemoryBudget::own_keys() const {
   const kv::Store& system = driver_.replica().store();
-  const std::uint64_t in_groups = services_.find<GroupsService>()->key_bytes(store_limit_ / 2);
-  return std::max(system.stamps().weight(), in_groups + system.leases().size() * kv::lease_weight);
+  return std::max(system.stamps().weight(),
+                  use_of(MemoryKind::keys).bytes + system.leases().size() * kv::lease_weight);
+}
+
+MemoryReport MemoryBudget::own_without_keys() const {
+  return {.messages = use_of(MemoryKind::messages).bytes,
+          .guarded = use_of(MemoryKind::guarded).bytes + guarded_.bytes(),
+          .files = use_of(MemoryKind::files).bytes};
 }
 
 // A coordinator without the message log stores nothing that others accept.
 MemoryReport MemoryBudget::own_report() const {
-  return {.budget = config_.groups.is_coordinator && messages_ == nullptr ? UINT64_MAX : budget_,
-          .keys = own_keys(),
-          .messages = messages_ != nullptr ? messages_->memory_bytes() : 0,
-          .guarded = guarded_.bytes(),
-          .files = files_,
-          .applied = driver_.replica().applied()};
+  MemoryReport report = own_without_keys();
+  report.budget = config_.groups.is_coordinator && !config_.messages.on ? UINT64_MAX : budget_;
+  report.keys = own_keys();
+  report.applied = driver_.replica().applied();
+  return report;
 }
 
 MemoryReport MemoryBudget::without_keys() const {
+  const MemoryReport own = own_without_keys();
   return {.budget = of_peers_.budget,
-          .messages =
-              std::max(of_peers_.messages, messages_ != nullptr ? messages_->memory_bytes() : 0),
-          .guarded = std::max(of_peers_.guarded, guarded_.bytes()),
-          .files = std::max(of_peers_.files, files_)};
+          .messages = std::max(of_peers_.messages, own.messages),
+          .guarded = std::max(of_peers_.guarded, own.guarded),
+          .files = std::max(of_peers_.files, own.files)};
 }
 
 MemoryReport MemoryBudget::combined() const {
@@ -184,14 +196,15 @@ std::uint64_t MemoryBudget::message_share() const {
 }
 
 std::string MemoryBudget::refusal_of_post(std::uint64_t text_bytes) const {
-  const std::uint64_t kept = messages_->kept_bytes() + text_bytes;
+  const MemoryUse messages = use_of(MemoryKind::messages);
+  const std::uint64_t kept = messages.retained + text_bytes;
   if (kept > message_share())
     return "the message log has reached a quarter of limits.store_bytes; set messages.keep_bytes";
   const MemoryReport usage = combined();
   // A log at its retention limit drops messages in batches, and only when new ones arrive.
   const std::uint64_t keep = config_.messages.machine.keep_bytes;
   const std::uint64_t slack = keep != 0 && kept >= keep - keep / 8 ? usage.budget / 8 : 0;
-  const std::uint64_t added = messages_->api().pending_bytes() + text_bytes + message_overhead;
+  const std::uint64_t added = messages.pending + text_bytes + message_overhead;
   return usage.used() + added > usage.budget + slack ? describe(usage, "full") : "";
 }
 
@@ -224,7 +237,7 @@ std::string MemoryBudget::problem() const {
   if (is_nearly_full(usage.used(), usage.budget)) return describe(usage, "more than 80% full");
   if (is_nearly_full(usage.keys, store_limit_))
     return "the store is more than 80% full; delete keys, or raise limits.store_bytes";
-  if (messages_ != nullptr && is_nearly_full(messages_->kept_bytes(), message_share()))
+  if (is_nearly_full(use_of(MemoryKind::messages).retained, message_share()))
     return "the message log has used more than 80% of its share of the memory budget; set "
            "messages.keep_bytes";
   return {};

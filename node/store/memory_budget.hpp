@@ -19,8 +19,6 @@
 
 namespace lockstep::node {
 
-class MessagesService;
-
 struct MemoryReport {
   std::uint64_t budget = UINT64_MAX;
   std::uint64_t keys = 0, messages = 0, guarded = 0, files = 0;
@@ -72,7 +70,9 @@ class MemoryBudget {
   void combine_peers(Instant now);
   void shorten_log();
   [[nodiscard]] bool is_sharded() const;
+  [[nodiscard]] MemoryUse use_of(MemoryKind kind) const;
   [[nodiscard]] std::uint64_t own_keys() const;
+  [[nodiscard]] MemoryReport own_without_keys() const;
   [[nodiscard]] MemoryReport without_keys() const;
   [[nodiscard]] MemoryReport combined() const;
   [[nodiscard]] std::uint64_t message_share() const;
@@ -81,14 +81,12 @@ class MemoryBudget {
   const Config& config_;
   StoreDriver& driver_;
   const ServiceRegistry& services_;
-  MessagesService* const messages_;  // null: the log is off
   const std::function<bool()> is_closed_;
   net::Log& log_;
   const std::uint64_t safe_budget_;  // for this member's memory
   const std::uint64_t budget_;
   const std::uint64_t store_limit_;
   GuardedSize guarded_;
-  std::uint64_t files_ = 0;
   std::map<NodeId, Peer> peers_;
   std::set<NodeId> replica_hosts_;
   MemoryReport of_peers_;  // the smallest budget, including this member's, and the largest figures

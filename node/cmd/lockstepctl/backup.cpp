@@ -158,22 +158,21 @@ bool copy_store(const Common& common, const BackupWords& words, const Place& pla
   }
 }
 
-void copy_service(const Common& common, const Place& place, const std::string& name,
-                  BackupWriter::Section section, BackupWriter& writer) {
-  Order order{place, "/v1/admin/backup/" + name, {}, "application/octet-stream"};
+void copy_service(const Common& common, const Place& place, node::ServiceId service,
+                  BackupWriter& writer) {
+  const node::BackupSection& section = kind_of(service).backup.value();
+  Order order{
+      place, fmt::format("/v1/admin/backup/{}", section.endpoint), {}, "application/octet-stream"};
   do {
     const Answer answer = insist(common, order);
     if (answer.status == 404 && order.body.empty()) return;  // the member does not run it
-    // A damaged audit database must not cost the operator the backup of the store.
-    if (answer.status == 409 && section == BackupWriter::Section::audit)
-      return fmt::print(stderr,
-                        "warning: the backup's audit trail is incomplete; run lockstepctl audit "
-                        "verify on {}, or choose another member with --at\n",
-                        place.text());
+    if (answer.status == 409 && !section.warning.empty())
+      return fmt::print(stderr, "warning: {}\n",
+                        fmt::format(fmt::runtime(section.warning), place.text()));
     expect_taken(order, answer);
     auto page = wire::decode<node::BackupPage>(answer.body);
     if (!page || page->records.empty()) throw no_member_at(place);
-    writer.enter(section);
+    writer.enter(service);
     writer.add(page->records);
     order.body = std::move(page->cursor);
   } while (!order.body.empty());
@@ -194,8 +193,8 @@ int backup(const Common& common, const BackupWords& words) {
     copy_store(common, words, place, status->cluster, writer, keys_of_groups(common));
   else if (has_groups)
     writer.require_format_2();
-  copy_service(common, place, "messages", BackupWriter::Section::messages, writer);
-  copy_service(common, place, "audit", BackupWriter::Section::audit, writer);
+  for (const node::ServiceId service : node::services_in_backup())
+    copy_service(common, place, service, writer);
   print_summary(common, words.file, writer.finish());
   return exit_ok;
 }
@@ -231,11 +230,10 @@ int restore(const Common& common, const BackupWords& words) {
     const auto kept =
         words.keeps_leases ? leases_without_locks(words.file) : std::set<kv::LeaseId>();
     try {
-      NewCluster cluster(words.data, NodeId(words.id), summary.origin);
+      NewCluster cluster(words.data, NodeId(words.id), summary.origin, offline_services());
       read_backup(
           words.file, [&](std::vector<kv::Saved>&& part) { cluster.add(std::move(part), kept); },
-          [&](std::vector<lamport::Record>&& part) { cluster.add_messages(std::move(part)); },
-          [&](const std::vector<audit::Record>& part) { cluster.add_audit(part); });
+          [&](node::ServiceId service, std::string_view page) { cluster.restore(service, page); });
       cluster.finish();
     } catch (const std::runtime_error& error) {
       throw Stop(exit_cannot_write,

@@ -8,6 +8,8 @@
 #include <fstream>
 #include <utility>
 
+#include "core/audit/trail.hpp"
+#include "core/lamport/alphabet.hpp"
 #include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
 #include "node/cmd/lockstepctl/cluster.hpp"
@@ -41,11 +43,10 @@ class BackupFrames {
   }
 
   [[nodiscard]] bool is_format_2() const { return is_format_2_; }
-  template <class Record>
   void read_section(Digest& digest, const auto& take) {
     for (std::string_view bytes = next(); !bytes.empty(); bytes = next()) {
       digest.bytes(bytes);
-      take(decode<std::vector<Record>>(bytes));
+      take(bytes);
     }
   }
 
@@ -101,34 +102,48 @@ bool extend_trail(audit::Trail& trail, const audit::Record& record) {
   return true;
 }
 
+// There is no default, so a new service does not compile until it has a case.
+void check_page(node::ServiceId service, std::string_view bytes, const BackupFrames& frames,
+                audit::Trail& trail, BackupSummary& summary) {
+  switch (service) {
+    case node::ServiceId::election:
+      for (const audit::Record& record : frames.decode<std::vector<audit::Record>>(bytes)) {
+        if (!extend_trail(trail, record)) frames.damaged("the audit trail is broken");
+        summary.audit_events += std::holds_alternative<audit::Event>(record) ? 1U : 0U;
+      }
+      return;
+    case node::ServiceId::messages:
+      summary.messages +=
+          count_kind<lamport::Entry>(frames.decode<std::vector<lamport::Record>>(bytes));
+      return;
+    case node::ServiceId::files:
+    case node::ServiceId::groups: frames.damaged("unexpected frame");
+  }
+}
+
 }  // namespace
 
 BackupSummary read_backup(
     const std::string& path, const std::function<void(std::vector<kv::Saved>&&)>& take,
-    const std::function<void(std::vector<lamport::Record>&&)>& take_messages,
-    const std::function<void(const std::vector<audit::Record>&)>& take_audit) {
+    const std::function<void(node::ServiceId, std::string_view records)>& take_page) {
   BackupFrames frames(path);
   Digest digest;
   const std::string_view head = frames.next();
   digest.bytes(head);
   BackupSummary summary{frames.decode<Origin>(head)};
-  frames.read_section<kv::Saved>(digest, [&](std::vector<kv::Saved>&& part) {
+  frames.read_section(digest, [&](std::string_view bytes) {
+    auto part = frames.decode<std::vector<kv::Saved>>(bytes);
     summary.keys += count_kind<kv::SavedValue>(part);
     if (take) take(std::move(part));
   });
   if (frames.is_format_2()) {
-    frames.read_section<lamport::Record>(digest, [&](std::vector<lamport::Record>&& part) {
-      summary.messages += count_kind<lamport::Entry>(part);
-      if (take_messages) take_messages(std::move(part));
-    });
     audit::Trail trail;
-    frames.read_section<audit::Record>(digest, [&](const std::vector<audit::Record>& part) {
-      for (const audit::Record& record : part) {
-        if (!extend_trail(trail, record)) frames.damaged("the audit trail is broken");
-      }
-      summary.audit_events += count_kind<audit::Event>(part);
-      if (take_audit) take_audit(part);
-    });
+    for (const node::ServiceId service : node::services_in_backup()) {
+      frames.read_section(digest, [&](std::string_view bytes) {
+        check_page(service, bytes, frames, trail, summary);
+        if (take_page) take_page(service, bytes);
+      });
+    }
   }
   if (frames.decode<std::uint64_t>(frames.next()) != digest.value())
     frames.damaged("parts are missing or belong to another backup");
@@ -172,10 +187,10 @@ void BackupWriter::require_format_2() {
   if (!std::exchange(is_format_2_, true)) writing([&] { file_->write(0, first_line_2); });
 }
 
-void BackupWriter::enter(Section section) {
+void BackupWriter::enter(node::ServiceId service) {
   require_format_2();
   std::string ends;
-  for (; ended_sections_ < static_cast<int>(section); ++ended_sections_)
+  for (; ended_sections_ < kind_of(service).backup.value().place; ++ended_sections_)
     wire::append_frame("", ends);
   if (!ends.empty()) write(ends);
 }
@@ -188,7 +203,7 @@ void BackupWriter::add(std::string_view part) {
 }
 
 BackupSummary BackupWriter::finish() {
-  if (is_format_2_) enter(Section::audit);
+  if (is_format_2_) enter(node::services_in_backup().back());
   std::string print, end;
   wire::encode(digest_.value(), print);
   wire::append_frame("", end);

@@ -11,11 +11,10 @@
 #include <string_view>
 #include <vector>
 
-#include "core/audit/trail.hpp"
 #include "core/base/digest.hpp"
 #include "core/kv/saved.hpp"
-#include "core/lamport/alphabet.hpp"
 #include "net/storage/files.hpp"
+#include "node/services/kinds.hpp"
 
 namespace lockstep::ctl {
 
@@ -39,11 +38,11 @@ struct BackupSummary {
   std::uint64_t keys = 0, bytes = 0, messages = 0, audit_events = 0;
 };
 
-// Hands over each part. That the file is whole is known only when this returns.
+// Hands over each part of the store, and each page of a service once it has been checked. That the
+// file is whole is known only when this returns.
 BackupSummary read_backup(
     const std::string& path, const std::function<void(std::vector<kv::Saved>&&)>& take = nullptr,
-    const std::function<void(std::vector<lamport::Record>&&)>& take_messages = nullptr,
-    const std::function<void(const std::vector<audit::Record>&)>& take_audit = nullptr);
+    const std::function<void(node::ServiceId, std::string_view records)>& take_page = nullptr);
 
 // Writes PATH.partial, for its owner alone, and removes that unless it is finished.
 class BackupWriter {
@@ -56,9 +55,8 @@ class BackupWriter {
   // The file has format 1, which older versions read, unless it needs format 2.
   void begin(const Origin& origin);
   void require_format_2();
-  // In this order. Parts belong to the store until another section begins.
-  enum class Section : std::uint8_t { store, messages, audit };
-  void enter(Section section);
+  // In the order of node::services_in_backup(). Parts belong to the store until a section begins.
+  void enter(node::ServiceId service);
   void add(std::string_view part);  // not empty
   // Syncs, reads everything back, and gives the file its name.
   BackupSummary finish();

@@ -9,17 +9,16 @@
 // The new cluster begins plain. Throws net::StorageFailed, or an error of the audit database.
 #pragma once
 
-#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "core/kv/refounding.hpp"
+#include "core/wire/codec.hpp"
 #include "net/storage/shared_log.hpp"
 #include "node/cmd/lockstepctl/backup_file.hpp"
+#include "node/cmd/lockstepctl/offline_service.hpp"
 #include "node/cmd/lockstepctl/quiet_log.hpp"
-#include "node/cmd/lockstepctl/surviving_services.hpp"
-#include "node/services/election/audit/database.hpp"
 #include "node/services/kinds.hpp"
 
 namespace lockstep::ctl {
@@ -30,34 +29,43 @@ inline constexpr const char* advice_on_sharding =
 
 class NewCluster {
  public:
-  NewCluster(const std::string& folder, NodeId member, const Origin& old);
+  // More than any cluster does. After a century the numbers are still exact in JSON.
+  static constexpr std::uint64_t entries_a_second = 1'000'000;
+
+  NewCluster(const std::string& folder, NodeId member, const Origin& old, OfflineServices services);
   void add(std::vector<kv::Saved>&& part, const std::set<kv::LeaseId>& kept_leases = {});
-  // These two are for an empty folder.
-  void add_messages(std::vector<lamport::Record>&& part);
-  void add_audit(const std::vector<audit::Record>& part);
-  // This is for a survivor's folder.
-  void add_services(SurvivingServices&& services);
+  // For an empty folder: a page that read_backup() has checked.
+  void restore(node::ServiceId service, std::string_view page);
+  // For a survivor's folder: what the services have read from the survivors.
+  void add_survivors();
   void finish();
+
+  // The rest is for the services.
+  [[nodiscard]] const std::string& folder() const { return folder_; }
+  [[nodiscard]] NodeId member() const { return member_; }
+  [[nodiscard]] const Origin& origin() const { return old_; }
+  // Since the old state, generously.
+  [[nodiscard]] std::uint64_t elapsed_seconds() const { return elapsed_seconds_; }
+  [[nodiscard]] net::SharedLog& disk() { return disk_; }
+  [[nodiscard]] net::MachineLog& open(node::ServiceId service);
+  static void append(net::MachineLog& log, const auto& record) {
+    std::string bytes;
+    wire::encode(record, bytes);
+    log.append(bytes);
+  }
+  void flush();
 
  private:
   void write(const raft::Record& record);
-  void flush();
-  [[nodiscard]] net::MachineLog& open(node::ServiceId service);
-  void note_epoch(Epoch epoch);
-  void drop_groups();
 
   std::string folder_;
   NodeId member_;
   Origin old_;
-  std::uint64_t elapsed_seconds_;  // since the old state, generously
+  std::uint64_t elapsed_seconds_;
   QuietLog log_;
   net::SharedLog disk_;
   net::MachineLog& store_ = disk_.open();
-  net::MachineLog& election_ = open(node::ServiceId::election);
-  net::MachineLog& messages_ = open(node::ServiceId::messages);
-  net::MachineLog& groups_ = open(node::ServiceId::groups);
-  std::optional<node::AuditDatabase> audit_;
-  std::optional<Epoch> epoch_;  // the old election's highest that is known
+  OfflineServices services_;
   kv::Refounding records_;
 };
 

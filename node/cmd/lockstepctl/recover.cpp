@@ -104,14 +104,15 @@ bool report_groups(const SurvivingGroups& replicas) {
 }
 
 void found_anew(const Survivor& from, kv::Store& store, SurvivingGroups& replicas,
-                SurvivingServices&& services) {
+                OfflineServices&& services) {
   constexpr std::size_t part_bytes = 1 << 20;
   constexpr auto purpose = kv::Store::for_backup;
   struct stat folder {};  // changed when a segment was made, so before the last write
   if (stat(from.folder.c_str(), &folder) != 0) throw Stop(exit_no_input, from.folder + " is gone");
   const raft::LogIndex index = std::max(from.state.log.last_index(), replicas.merged().revision());
   NewCluster cluster(from.folder, NodeId(from.log.node),
-                     {from.log.cluster, index, from.state.term, folder.st_mtime});
+                     {from.log.cluster, index, from.state.term, folder.st_mtime},
+                     std::move(services));
   if (node::has_groups(from.members.cluster))
     groups::write_unjudged(store, index, {kv::Verb::erase, node::founding_key}, nullptr);
   store.begin_scan(purpose);
@@ -121,7 +122,7 @@ void found_anew(const Survivor& from, kv::Store& store, SurvivingGroups& replica
     cluster.add(std::move(part));
   }
   replicas.read_keys([&](std::vector<kv::Saved>&& part) { cluster.add(std::move(part)); });
-  cluster.add_services(std::move(services));
+  cluster.add_survivors();
   try {
     cluster.finish();
   } catch (const std::runtime_error& error) {
@@ -164,10 +165,12 @@ int recover(const RecoverWords& words) {
         "entry are lost; pass --committed to find out how many\n",
         newest.log.node, last);
   }
-  SurvivingServices services = read_services(newest.folder, words.folders);
-  if (services.messages && services.messages->added_entries() > 0)
-    fmt::print("Member {} gets {} messages from the other data directories\n", newest.log.node,
-               services.messages->added_entries());
+  OfflineServices services = offline_services();
+  for (const auto& service : services) {
+    const std::string gain = service->read_survivors(newest.folder, words.folders);
+    if (!gain.empty())
+      fmt::print("Member {} gets {} from the other data directories\n", newest.log.node, gain);
+  }
   if (!words.yes) {
     fmt::print(
         "Nothing was changed. With --yes, member {} becomes a new single-node cluster with a new "

@@ -15,8 +15,6 @@ class ElectionService final : public Service {
   static constexpr ServiceId kind = ServiceId::election;
   [[nodiscard]] ServiceId service() const override { return kind; }
   [[nodiscard]] ElectionApi& api() { return api_; }
-  // Returns a BackupPage.
-  [[nodiscard]] net::HttpResponse read_backup(std::string_view cursor) const;
   [[nodiscard]] Election& election() { return election_; }
 
   void start() override { election_.start(); }
@@ -34,6 +32,9 @@ class ElectionService final : public Service {
 
   [[nodiscard]] ServiceHealth health() const override;
   [[nodiscard]] ServiceFacts facts() const override;
+  [[nodiscard]] net::HttpResponse read_backup(std::string_view cursor) const override;
+  // The guarded values are in the store, so they count on members without an election too.
+  [[nodiscard]] MemoryUse memory_use(std::uint64_t /*harmless*/) override { return {}; }
   void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
   [[nodiscard]] std::string stream_text() override;
   void tell(Streams& streams) override;

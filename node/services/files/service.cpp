@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/base/overloaded.hpp"
+#include "node/services/answers.hpp"
 #include "node/services/store_options.hpp"
 
 namespace lockstep::node {
@@ -67,12 +68,20 @@ FilesService::FilesService(const Setting& node, Carry carry, FilesDriver::Hurry 
             std::move(carry), std::move(hurry)),
       api_(node.io, node.config, node.members, host_, node.log) {}
 
-std::uint64_t FilesService::memory_bytes() const {
+net::HttpResponse FilesService::read_backup(std::string_view /*cursor*/) const {
+  return answers::refused(404, "a backup omits shared files; copy the shared folder instead");
+}
+
+// Counting walks over all files, so it is done about once a second.
+MemoryUse FilesService::memory_use(std::uint64_t /*harmless*/) {
   constexpr std::uint64_t per_chunk = 32;
-  std::uint64_t bytes = 0;
-  for (const flood::Listing& file : host_.machine().index().files())
-    bytes += bytes_per_file + file.size / flood::chunk_size * per_chunk;
-  return bytes;
+  if (const Instant now = net::now(); now >= next_count_) {
+    next_count_ = now + milliseconds(900);
+    counted_bytes_ = 0;
+    for (const flood::Listing& file : host_.machine().index().files())
+      counted_bytes_ += bytes_per_file + file.size / flood::chunk_size * per_chunk;
+  }
+  return {.bytes = counted_bytes_};
 }
 
 std::string FilesService::stream_text() {

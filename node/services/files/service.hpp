@@ -18,8 +18,6 @@ class FilesService final : public Service {
   [[nodiscard]] ServiceId service() const override { return kind; }
   [[nodiscard]] FilesApi& api() { return api_; }
   static constexpr std::uint64_t bytes_per_file = 1024;
-  // What the offered files count for in the memory budget. Walks over all of them.
-  [[nodiscard]] std::uint64_t memory_bytes() const;
 
   void start() override {
     host_.start([this] { api_.start(); });
@@ -36,6 +34,8 @@ class FilesService final : public Service {
   [[nodiscard]] ServiceHealth health() const override;
   // Each member has its own files, and a backup omits them.
   [[nodiscard]] ServiceFacts facts() const override { return {std::nullopt, std::nullopt}; }
+  [[nodiscard]] net::HttpResponse read_backup(std::string_view cursor) const override;
+  [[nodiscard]] MemoryUse memory_use(std::uint64_t harmless) override;
   void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
   [[nodiscard]] std::string stream_text() override;
   void tell(Streams& streams) override;
@@ -50,6 +50,8 @@ class FilesService final : public Service {
   FilesApi api_;
   Probe folder_probe_ = probe_of(host_.file_store().folder());
   int streamed_ = 0;
+  std::uint64_t counted_bytes_ = 0;
+  Instant next_count_;
 };
 
 }  // namespace lockstep::node

@@ -41,6 +41,13 @@ std::optional<ReconfigurationVote> MessagesService::opinion(RosterNumber roster,
   return said;
 }
 
+MemoryUse MessagesService::memory_use(std::uint64_t /*harmless*/) {
+  const lamport::Log& log = host_.machine().log();
+  return {.bytes = log.bytes() + log.size() * (message_overhead - lamport::Log::entry_bytes),
+          .pending = api_.pending_bytes(),
+          .retained = log.bytes()};
+}
+
 std::string MessagesService::stream_text() {
   streamed_ = 0;
   return R"({"lamport":)" + api_.status_json() + "}";

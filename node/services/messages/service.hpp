@@ -15,15 +15,6 @@ class MessagesService final : public Service {
   static constexpr ServiceId kind = ServiceId::messages;
   [[nodiscard]] ServiceId service() const override { return kind; }
   [[nodiscard]] MessagesApi& api() { return api_; }
-  // Returns a BackupPage.
-  [[nodiscard]] net::HttpResponse read_backup(std::string_view cursor) const;
-  // Of the messages that it keeps, as messages.keep_bytes counts them.
-  [[nodiscard]] std::uint64_t kept_bytes() const { return host_.machine().log().bytes(); }
-  // The same messages, as the memory budget counts them.
-  [[nodiscard]] std::uint64_t memory_bytes() const {
-    return kept_bytes() +
-           host_.machine().log().size() * (message_overhead - lamport::Log::entry_bytes);
-  }
   // See lamport::Appoint. REQUIRES: start() was called.
   void appoint(std::optional<NodeId> member) { host_.order(lamport::Appoint{member}); }
   [[nodiscard]] bool may_lead() const { return host_.machine().may_lead(host_.now()); }
@@ -44,6 +35,8 @@ class MessagesService final : public Service {
 
   [[nodiscard]] ServiceHealth health() const override;
   [[nodiscard]] ServiceFacts facts() const override;
+  [[nodiscard]] net::HttpResponse read_backup(std::string_view cursor) const override;
+  [[nodiscard]] MemoryUse memory_use(std::uint64_t harmless) override;
   void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
   [[nodiscard]] std::string stream_text() override;
   void tell(Streams& streams) override;
