@@ -120,6 +120,12 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "A replica, link or service of {{ $labels.job }} has a problem; run lockstepctl status."}
 
+      - alert: LockstepContentsDiffer
+        expr: max by (job, contents, member) (lockstep_contents_differ) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "The {{ $labels.contents }} contents of member {{ $labels.member }} differ from another member's; run lockstepctl status."}
+
       - alert: LockstepDiskStalled
         expr: lockstep_disk_stalled == 1
         for: 1m

@@ -110,7 +110,7 @@ Api::Api(net::asio::io_context& io, const Config& config, StoreDriver& host, Gat
       started_at_(std::chrono::system_clock::now()),
       ticker_(io),
       paused_batches_(std::make_shared<net::Turns>(io)),
-      health_(io, config, host, services, leadership, memory_),
+      health_(io, config, host, services, leadership, memory_, log),
       catch_up_(host, *services.find<GroupsService>()) {
   events_.watch([this](const EventLine& line) {
     if (watched()) send(R"({"event":)" + event_json(line) + "}");
@@ -127,6 +127,7 @@ void Api::end_of_burst() {
   while (!unnamed_.empty() && unnamed_.front()()) unnamed_.pop_front();
   std::erase_if(polled_, [](const auto& is_answered) { return is_answered(); });
   catch_up_.advance();
+  health_.end_of_burst();
   critical_.end_of_burst();
   authenticator_.end_of_burst();
   reads_.end_of_burst();

@@ -117,16 +117,21 @@ Json cluster_json(const Overview& all, NodeId of_store, const std::vector<Member
 
 Json health_json(const std::optional<Assessment>& health) {
   constexpr std::size_t most_problems = 10;
-  Json json{{"healthy", nullptr},
-            {"failures_tolerated", nullptr},
-            {"desired_replicas", nullptr},
-            {"problems", Json::array()},
-            {"by_service", Json::object()}};
+  Json json{{"healthy", nullptr},           {"failures_tolerated", nullptr},
+            {"desired_replicas", nullptr},  {"problems", Json::array()},
+            {"by_service", Json::object()}, {"contents", Json::object()}};
   if (!health) return json;
   json["healthy"] = health->is_healthy();
   json["failures_tolerated"] = health->failures_tolerated;
   if (health->policy.is_set()) json["desired_replicas"] = health->policy.replicas;
   for (const auto& [service, figure] : health->by_service) json["by_service"][service] = figure;
+  for (const auto& [name, summary] : health->contents) {
+    Json& one = json["contents"][name];
+    one["state"] = content_state_names[static_cast<std::size_t>(summary.state)];
+    one["differing"] = Json::array();
+    for (const NodeId member : summary.differing) one["differing"].push_back(member.value());
+    one["age_seconds"] = summary.age_seconds ? Json(*summary.age_seconds) : Json();
+  }
   const std::size_t count = health->problems.size();
   for (std::size_t i = 0; i < std::min(count, most_problems); ++i)
     json["problems"].push_back(health->problems[i]);

@@ -133,6 +133,28 @@ void add_health(Exposition& out, const HealthMonitor::Health& health) {
     out.value(static_cast<double>(figure), fmt::format(R"(service="{}")", service));
 }
 
+void add_contents(Exposition& out, const HealthMonitor::Health& health) {
+  const auto all = health ? health->contents : FlatMap<std::string, ContentSummary>();
+  out.metric("lockstep_contents_state", "gauge",
+             "1 for the result of comparing the members' replicated contents, 0 for other states.");
+  for (const auto& [name, summary] : all) {
+    for (std::size_t state = 0; state < std::size(content_state_names); ++state)
+      out.value(state == static_cast<std::size_t>(summary.state) ? 1.0 : 0.0,
+                fmt::format(R"(contents="{}",state="{}")", name, content_state_names[state]));
+  }
+  out.metric("lockstep_contents_differ", "gauge", "1 for each member whose contents differ.");
+  for (const auto& [name, summary] : all) {
+    for (const NodeId member : summary.differing)
+      out.value(1.0, fmt::format(R"(contents="{}",member="{}")", name, member.value()));
+  }
+  out.metric("lockstep_contents_age_seconds", "gauge",
+             "Age of the oldest comparison on which lockstep_contents_state rests.");
+  for (const auto& [name, summary] : all) {
+    if (summary.age_seconds)
+      out.value(static_cast<double>(*summary.age_seconds), fmt::format(R"(contents="{}")", name));
+  }
+}
+
 void add_process(Exposition& out, std::chrono::system_clock::time_point started) {
   struct rusage used {};
   getrusage(RUSAGE_SELF, &used);
@@ -159,6 +181,7 @@ std::string Api::metrics_text() const {
   driver_.replication().add_metrics(out, driver_.raft(), net::now());
   add_peers(out, driver_);
   add_health(out, health_.latest());
+  add_contents(out, health_.latest());
   for (const auto& part : parts_) part->add_metrics(out);
   if (tracing_ != nullptr) tracing_->add_metrics(out);
   out.metric("lockstep_wal_bytes", "gauge", "Bytes of the log on disk.");

@@ -16,6 +16,7 @@
 #include "net/storage/shared_log.hpp"
 #include "net/transport/transport.hpp"
 #include "node/config/config.hpp"
+#include "node/services/contents.hpp"
 #include "node/services/reconfiguration_vote.hpp"
 #include "node/services/service_health.hpp"
 #include "node/telemetry/exposition.hpp"
@@ -76,6 +77,8 @@ class Service {
   // These two are called for every health poll, so they must not wait for a disk.
   [[nodiscard]] virtual ServiceHealth health() const = 0;
   [[nodiscard]] virtual ServiceFacts facts() const = 0;
+  // What members compare in the background. Null: no two members must hold the same.
+  [[nodiscard]] virtual const ReplicatedContents* contents() const = 0;
   // A BackupPage of ServiceKind::backup. The cursor is that of the previous page, or empty.
   [[nodiscard]] virtual net::HttpResponse read_backup(std::string_view cursor) const = 0;
   // Called for every write, so it must be cheap. The figure may be too high while it is no more

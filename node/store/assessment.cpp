@@ -79,6 +79,7 @@ class Assessor {
 
   Assessment run() && {
     include(whole_);
+    add_contents();
     add_disks();
     for (std::string& problem : link_problems(reports_)) add_problem(std::move(problem));
     add_views();
@@ -121,6 +122,15 @@ class Assessor {
       add(name_of(service), margin.failures_tolerated, of_all != nullptr && of_all->is_everywhere);
     }
     return lowest;
+  }
+
+  // A member whose contents differ still votes, and a restart is part of its repair.
+  void add_contents() {
+    FlatMap<NodeId, std::vector<PartVerdicts>> verdicts;
+    for (const auto& [node, report] : reports_) verdicts[node] = report.verdicts;
+    ContentHealth contents = summarise_contents(verdicts, whole_.groups);
+    health_.contents = std::move(contents.by_name);
+    for (std::string& problem : contents.problems) add_problem(std::move(problem), false);
   }
 
   void add_disks() {

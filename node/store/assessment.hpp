@@ -14,6 +14,7 @@
 
 #include "core/groups/cluster_health.hpp"
 #include "node/services/service_health.hpp"
+#include "node/store/content_verdicts.hpp"
 
 namespace lockstep::node {
 
@@ -47,8 +48,9 @@ struct HealthDetails {
 struct MemberReport {
   groups::HealthReport replicas;
   std::optional<HealthDetails> details;  // none: the member runs an older version
-  // Travels after the report, to members that ask for it. Empty if the member's version lacks it.
+  // These travel after the report, to members that ask for them. Older versions have neither.
   FlatMap<ServiceId, ServiceFacts> facts = {};
+  std::vector<PartVerdicts> verdicts = {};
   static constexpr std::string_view name = "member_report";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("replicas", self.replicas);
@@ -61,6 +63,7 @@ using MemberReports = FlatMap<NodeId, MemberReport>;
 // `failures_tolerated` and `problems` cover all services and all members' views.
 struct Assessment : groups::ClusterHealth {
   FlatMap<std::string, std::uint32_t> by_service;  // "store", and each service that has quorums
+  FlatMap<std::string, ContentSummary> contents;   // by contents_name()
   std::string obstacle_to_restart;                 // empty: a member may be restarted
   std::vector<NodeId> unwritable;                  // have answered, but cannot write
   // The groups as seen by each member that does not reach all members that have answered.

@@ -16,6 +16,7 @@
 #include "node/services/service.hpp"
 #include "node/store/groups_bootstrap.hpp"
 #include "node/store/local_replicas.hpp"
+#include "node/store/store_contents.hpp"
 #include "node/store/store_journal.hpp"
 
 namespace lockstep::node {
@@ -65,6 +66,7 @@ class GroupsService final : public Service, public ServiceDriver<groups::Node> {
   [[nodiscard]] ServiceHealth health() const override;
   // The map holds the settings, and the store's backup reads a cut of all groups.
   [[nodiscard]] ServiceFacts facts() const override { return {std::nullopt, std::nullopt}; }
+  [[nodiscard]] const ReplicatedContents* contents() const override { return &contents_; }
   [[nodiscard]] net::HttpResponse read_backup(std::string_view cursor) const override;
   [[nodiscard]] MemoryUse memory_use(std::uint64_t harmless) override {
     return {.bytes = key_bytes(harmless)};
@@ -88,6 +90,7 @@ class GroupsService final : public Service, public ServiceDriver<groups::Node> {
   std::function<void()> works_;
   std::vector<groups::Record> recovered_;
   LocalReplicas local_;
+  GroupContents contents_{*this};
   StoreObserver* journal_ = nullptr;
   groups::BulkQueue bulk_;
   net::Alarm bulk_alarm_;

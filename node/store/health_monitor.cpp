@@ -22,16 +22,43 @@ constexpr std::size_t largest_express_report = 4096;
 // Set in the number of a round: the asker understands a MemberReport. An older member echoes the
 // number with a groups::HealthReport, and never sets this bit itself.
 constexpr std::uint64_t wants_details = std::uint64_t{1} << 63;
-// Likewise: the asker understands a report that is followed by its facts.
+// Likewise: the asker understands a report that is followed by its facts and verdicts.
 constexpr std::uint64_t wants_facts = std::uint64_t{1} << 62;
 // Carries a MemoryReport. An older member ignores it as the answer to a round that it never began.
 constexpr std::uint64_t memory_round = 0;
+// Likewise for a ContentMessage.
+constexpr std::uint64_t contents_round = 1;
+
+ContentComparer::Sources sources_of(const StoreContents& store, const ServiceRegistry& services) {
+  ContentComparer::Sources sources{{std::nullopt, &store}};
+  for (const auto& service : services.services()) {
+    if (const ReplicatedContents* const contents = service->contents())
+      sources[service->service()] = contents;
+  }
+  return sources;
+}
+
+ContentComparer::Network comparer_network(StoreDriver& driver) {
+  const auto reached = [&driver] {
+    std::set<NodeId> peers;
+    for (const net::PeerStatus& peer : driver.transport().status()) {
+      const auto level = std::max(driver.raft().level(), driver.membership().level_of(peer.id));
+      if (peer.connected && level >= raft::redundancy_level) peers.insert(peer.id);
+    }
+    return peers;
+  };
+  return {reached, [&driver](NodeId to, std::string message) {
+            driver.send(to, HealthPoll{contents_round, std::move(message)});
+          }};
+}
 
 std::optional<MemberReport> decode_report(std::string_view bytes) {
-  if (auto both = wire::decode<std::pair<MemberReport, FlatMap<ServiceId, ServiceFacts>>>(bytes)) {
-    both->first.facts = std::move(both->second);
-    return std::move(both->first);
-  }
+  MemberReport full;
+  wire::Reader reader(bytes);
+  reader.get(full);
+  reader.get(full.facts);
+  reader.get(full.verdicts);
+  if (reader.complete()) return full;
   if (auto report = wire::decode<MemberReport>(bytes)) return report;
   if (auto older = wire::decode<groups::HealthReport>(bytes))
     return MemberReport{*std::move(older), std::nullopt};
@@ -42,12 +69,15 @@ std::optional<MemberReport> decode_report(std::string_view bytes) {
 
 HealthMonitor::HealthMonitor(net::asio::io_context& io, const Config& config, StoreDriver& driver,
                              const ServiceRegistry& services, const Leadership* leadership,
-                             MemoryBudget& memory)
+                             MemoryBudget& memory, net::Log& log)
     : config_(config),
       driver_(driver),
       groups_(*services.find<GroupsService>()),
       memory_(memory),
       reporter_(config, driver, services, leadership),
+      store_contents_(driver.replica()),
+      comparer_(io, config.id, sources_of(store_contents_, services), comparer_network(driver),
+                log),
       next_round_(io),
       last_began_(net::now()),
       last_round_(wants_details | wants_facts | (net::true_random() / 8)) {
@@ -137,6 +167,7 @@ MemberReport HealthMonitor::own_report() {
   // The released format has problems only per service, and every member runs the last one.
   if (std::string problem = memory_.problem(); !problem.empty())
     report.details->services.back().problems.push_back(std::move(problem));
+  report.verdicts = comparer_.verdicts();
   if (latest_) report.details->lowest = latest_->lowest;
   return report;
 }
@@ -156,8 +187,10 @@ void HealthMonitor::answer(NodeId to, std::uint64_t round) {
     wire::encode(report, encoded);
   else
     wire::encode(report.replicas, encoded);
-  if ((round & wants_details) != 0 && (round & wants_facts) != 0)
+  if ((round & wants_details) != 0 && (round & wants_facts) != 0) {
     wire::encode(report.facts, encoded);
+    wire::encode(report.verdicts, encoded);
+  }
   const auto channel =
       encoded.size() <= largest_express_report ? net::Channel::express : net::Channel::reliable;
   driver_.send(to, HealthPoll{round, std::move(encoded)}, channel);
@@ -165,6 +198,7 @@ void HealthMonitor::answer(NodeId to, std::uint64_t round) {
 
 void HealthMonitor::hear(NodeId from, const HealthPoll& poll) {
   if (!poll.report) return answer(from, poll.round);
+  if (poll.round == contents_round) return comparer_.hear(from, *poll.report);
   if (poll.round == memory_round) {
     if (const auto report = wire::decode<MemoryReport>(*poll.report))
       memory_.hear(net::now(), from, *report);

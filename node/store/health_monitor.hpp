@@ -1,5 +1,6 @@
 // HealthMonitor: polls all members for their health reports, once a second and on request. On the
 // leader of the map group, the monitor also runs the replica controller after each poll.
+// The reports include the verdicts of the ContentComparer, which this class runs.
 #pragma once
 
 #include <cstdint>
@@ -10,9 +11,11 @@
 #include <vector>
 
 #include "node/store/assessment.hpp"
+#include "node/store/content_comparer.hpp"
 #include "node/store/driver.hpp"
 #include "node/store/health_reporter.hpp"
 #include "node/store/memory_budget.hpp"
+#include "node/store/store_contents.hpp"
 
 namespace lockstep::node {
 
@@ -25,8 +28,8 @@ class HealthMonitor {
   using Then = std::function<void(const Health&)>;
 
   HealthMonitor(net::asio::io_context& io, const Config& config, StoreDriver& driver,
-                const ServiceRegistry& services, const Leadership* leadership,
-                MemoryBudget& memory);
+                const ServiceRegistry& services, const Leadership* leadership, MemoryBudget& memory,
+                net::Log& log);
 
   // Calls back later, with the result of a poll that begins after this call.
   void assess(Then then);
@@ -34,6 +37,7 @@ class HealthMonitor {
   // Calls back when the map has a replica policy, or needs none at this level. False: the map group
   // did not answer.
   void ensure_policy(const std::function<void(bool)>& then);
+  void end_of_burst() { comparer_.end_of_burst(); }
   void retire() { reporter_.retire(); }
   [[nodiscard]] bool has_map() const;
 
@@ -64,6 +68,8 @@ class HealthMonitor {
   GroupsService& groups_;
   MemoryBudget& memory_;
   HealthReporter reporter_;
+  StoreContents store_contents_;
+  ContentComparer comparer_;
   net::asio::steady_timer next_round_;
   Instant last_began_, next_begins_;
   std::vector<Then> waiting_;  // for the next round

@@ -20,6 +20,7 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import TOKEN, Cluster, Ctl, free_ports, until  # noqa: E402
 from node_test import ask, check, report, settle, status  # noqa: E402
+from rewritten_log import rewrite  # noqa: E402
 
 DEPLOY = pathlib.Path(__file__).resolve().parents[2] / "deploy"
 RULES = DEPLOY / "monitoring/rules.yml"
@@ -172,6 +173,22 @@ def check_hidden_faults(cluster):
     shows("lockstep_cluster_healthy", leader, 1)
 
 
+def check_contents(program, folder):
+    (folder / "contents").mkdir()
+    with Cluster(program, folder / "contents") as cluster:
+        place = cluster.api[settle(cluster)]
+        until(lambda: put(place, value=b"a value to change") == 200)
+        with fires(cluster.api, "ContentsDiffer", "RedundancyDegraded", quiet=["NoFailureTolerated"]):
+            rewrite(cluster, 3, b"a value to change")
+            until(lambda: all(
+                (one.get("failures_tolerated"), one.get("contents", {}).get("store", {}).get("differing")) == (1, [3])
+                for one in (status(cluster, node).get("health", {}) for node in cluster.api)))
+        after = scrape(cluster.api)
+        play("the alert names the member", series_of(after, after), {
+            f'ALERTS{{alertname="LockstepContentsDiffer",contents="store",member="{node}"}}': node == 3
+            for node in cluster.api})
+
+
 def alone(program, folder, *words):
     folder.mkdir()
     return Cluster(program, folder, size=1, words=lambda node: [str(word) for word in words])
@@ -265,6 +282,7 @@ def main():
             check_slowness(cluster)
             check_hidden_faults(cluster)
             check_failures(cluster, Ctl(build / "lockstepctl", cluster.api.values()))
+        check_contents(build / "lockstepd", folder)
         check_room(build / "lockstepd", folder)
         check_services(build, folder)
         check_dashboard(well + check_certificate(build / "lockstepd", folder))

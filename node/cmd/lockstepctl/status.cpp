@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -114,8 +115,9 @@ void print_table(const std::vector<Row>& rows, const std::vector<std::string>& l
 bool is_worse(const nlohmann::json& health, const nlohmann::json& other) {
   const auto rank = [](const nlohmann::json& one) {
     const auto figure = one.value("failures_tolerated", nlohmann::json());
-    return std::pair(figure.is_number_unsigned() ? figure.get<std::uint64_t>() : UINT64_MAX,
-                     one.value("healthy", nlohmann::json()) == true);
+    // An older version does not report the contents.
+    return std::tuple(figure.is_number_unsigned() ? figure.get<std::uint64_t>() : UINT64_MAX,
+                      one.value("healthy", nlohmann::json()) == true, !one.contains("contents"));
   };
   return other.is_null() || rank(health) < rank(other);
 }
@@ -174,6 +176,21 @@ void print_health(nlohmann::json health) {
   fmt::print("  failures tolerated by each service: {}\n", node::one_line(list));
 }
 
+void print_contents(const nlohmann::json& health) {
+  if (health.is_null()) return;
+  const nlohmann::json contents = health.value("contents", nlohmann::json());
+  std::string list;
+  for (const auto& one : contents.items()) {
+    if (!one.value().contains("state") || !one.value()["state"].is_string()) continue;
+    std::string state = one.value()["state"].get<std::string>();
+    std::replace(state.begin(), state.end(), '_', ' ');
+    const nlohmann::json age = one.value().value("age_seconds", nlohmann::json());
+    if (state == "equal" && age.is_number()) state += fmt::format(" {} s ago", age.dump());
+    list += fmt::format("{}{} {}", list.empty() ? "" : ", ", one.key(), state);
+  }
+  fmt::print("contents: {}\n", list.empty() ? "not compared" : node::one_line(list));
+}
+
 int status(const Common& common) {
   const Servers servers = find_servers(common);
   const std::vector<Row> rows = all_rows(common, servers.members);
@@ -191,7 +208,10 @@ int status(const Common& common) {
         former.id, former.place.text()));
   const nlohmann::json health = lowest_health(common, rows);
   common.json ? print_json(rows, lines, health) : print_table(rows, lines);
-  if (!common.json) print_health(health);
+  if (!common.json) {
+    print_health(health);
+    print_contents(health);
+  }
   const bool led = std::any_of(rows.begin(), rows.end(),
                                [](const Row& row) { return row.status && row.status->leader; });
   return led ? exit_ok : exit_failed;

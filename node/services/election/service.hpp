@@ -32,6 +32,8 @@ class ElectionService final : public Service {
 
   [[nodiscard]] ServiceHealth health() const override;
   [[nodiscard]] ServiceFacts facts() const override;
+  // Votes and the audit trail are each member's own. The store has the guarded values.
+  [[nodiscard]] const ReplicatedContents* contents() const override { return nullptr; }
   [[nodiscard]] net::HttpResponse read_backup(std::string_view cursor) const override;
   // The guarded values are in the store, so they count on members without an election too.
   [[nodiscard]] MemoryUse memory_use(std::uint64_t /*harmless*/) override { return {}; }

@@ -34,6 +34,7 @@ class FilesService final : public Service {
   [[nodiscard]] ServiceHealth health() const override;
   // Each member has its own files, and a backup omits them.
   [[nodiscard]] ServiceFacts facts() const override { return {std::nullopt, std::nullopt}; }
+  [[nodiscard]] const ReplicatedContents* contents() const override { return nullptr; }
   [[nodiscard]] net::HttpResponse read_backup(std::string_view cursor) const override;
   [[nodiscard]] MemoryUse memory_use(std::uint64_t harmless) override;
   void add_metrics(Exposition& out) const override { api_.add_metrics(out); }

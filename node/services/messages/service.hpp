@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/services/messages/api.hpp"
+#include "node/services/messages/contents.hpp"
 #include "node/services/messages/driver.hpp"
 #include "node/services/service.hpp"
 
@@ -35,6 +36,7 @@ class MessagesService final : public Service {
 
   [[nodiscard]] ServiceHealth health() const override;
   [[nodiscard]] ServiceFacts facts() const override;
+  [[nodiscard]] const ReplicatedContents* contents() const override { return &contents_; }
   [[nodiscard]] net::HttpResponse read_backup(std::string_view cursor) const override;
   [[nodiscard]] MemoryUse memory_use(std::uint64_t harmless) override;
   void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
@@ -48,6 +50,7 @@ class MessagesService final : public Service {
   const lamport::Mode mode_;
   MessagesDriver host_;
   MessagesApi api_;
+  MessageContents contents_{host_.machine(), mode_};
   int streamed_ = 0;
 };
 
