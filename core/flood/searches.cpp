@@ -51,6 +51,11 @@ bool Searches::seek(Instant now, const std::string& title, Directory& directory,
 
 std::vector<Searches::Sought> Searches::sought() { return std::exchange(sought_, {}); }
 
+std::optional<RequestId> Searches::request_of(QueryId query) const {
+  const auto open = std::ranges::find(open_, query, &Open::query);
+  return open == open_.end() ? std::nullopt : open->request;
+}
+
 void Searches::begin(Instant now, Open open, Directory& directory, Out& out) {
   const bool rings = open.search.strategy == Strategy::ring;
   if (rings) open.farthest = open.search.ttl == 0 ? config_.max_ttl : open.search.ttl;

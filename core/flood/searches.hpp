@@ -48,6 +48,8 @@ class Searches {
 
   [[nodiscard]] std::size_t open() const { return open_.size(); }
   [[nodiscard]] std::size_t remembered() const { return seen_.size(); }
+  // The user's search that listens for the hits of this query. None if a fetch or nobody does.
+  [[nodiscard]] std::optional<RequestId> request_of(QueryId query) const;
 
   friend bool operator==(const Searches&, const Searches&) = default;
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/base/file_extension.hpp"
+#include "sim/scenario/file_workload.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/suggest.hpp"
@@ -30,7 +31,9 @@ void read_mix(const Value& value, const ProtocolFormat& format, Workload& worklo
     workload.mix.emplace_back(verb, static_cast<std::uint32_t>(weight.integer(0, most_weight)));
     total += workload.mix.back().second;
   }
-  if (total == 0) value.fail("no operation has a weight above 0; add one, such as \"get\": 1");
+  const std::string example = takes_file_workload(format) ? "search" : "get";
+  if (total == 0)
+    value.fail("no operation has a weight above 0; add one, such as \"" + example + "\": 1");
 }
 
 // { "x": argument }, one key.
@@ -252,6 +255,27 @@ void read_sessions(Reader& reader, const ProtocolFormat& format, Workload& workl
     reader.fail("pipeline", "a session has one operation at a time; use more clients instead");
 }
 
+Workload read_requests_of_peers(Reader reader, const ParseContext& context) {
+  Workload workload;
+  if (reader.value().json().empty()) return workload;
+  for (const char* key : {"clients", "think", "pipeline"}) {
+    if (reader.has(key))
+      reader.fail(key, "the protocol " + context.format.name +
+                           " has no clients, and its peers make requests at the workload's "
+                           "'rate'; leave this key out");
+  }
+  (void)reader.need("rate");
+  workload.mix = {{"search", 1}};
+  workload.value_bytes = 1024;
+  read_load(reader, workload);
+  if (const auto mix = reader.take("mix")) read_mix(*mix, context.format, workload);
+  read_span(reader, context, workload);
+  const FileWorkload files = read_file_workload(reader, context.nodes);
+  reader.finish();
+  refuse_oversized_files(reader, workload, files, context.nodes, context.duration);
+  return workload;
+}
+
 std::string how_to_declare_a_service(const ProtocolFormat& format) {
   if (!format.definition || format.name == "maelstrom") return {};
   const char* const declaration =
@@ -291,6 +315,8 @@ Operation read_untimed_operation(Reader reader, const ParseContext& context) {
 }
 
 Workload read_workload(Reader reader, const ParseContext& context) {
+  if (takes_file_workload(context.format))
+    return read_requests_of_peers(std::move(reader), context);
   Workload workload;
   if (!context.format.has_clients && !reader.value().json().empty())
     reader.fail("the protocol " + context.format.name + " has no clients; leave the workload out" +

@@ -10,6 +10,7 @@
 #include "sim/scenario/capacities.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/fault_spec.hpp"
+#include "sim/scenario/file_workload.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/idle_remarks.hpp"
@@ -83,7 +84,8 @@ void warn_of_unused_keys(const Scenario& scenario, Remarks& remarks) {
   const auto mentions = [&](const char* key) {
     return scenario.resolved.find(key) != std::string::npos;
   };
-  const bool may_lack_clients = scenario.workload.clients == 0 && mentions("\"workload\"");
+  const bool may_lack_clients = scenario.workload.clients == 0 &&
+                                !takes_file_workload(*scenario.format) && mentions("\"workload\"");
   if (!may_lack_clients && !mentions("\"topology\"")) return;
   const Json written = Json::parse(scenario.resolved);
   if (may_lack_clients) warn_of_workload_keys(written.value("workload", Json()), remarks);

@@ -8,6 +8,8 @@
 #include "core/flood/messages.hpp"
 #include "core/flood/names.hpp"
 #include "sim/protocols/flood/keys.hpp"
+#include "sim/protocols/flood/tally.hpp"
+#include "sim/protocols/flood/workload.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/scenario/topology/reading.hpp"
@@ -33,6 +35,7 @@ Mischief read_mischief(Reader& rogue) {
   mischief.bad_chunks = rogue.boolean("bad_chunks", false);
   mischief.ignores_ttl = rogue.boolean("ignores_ttl", false);
   mischief.storm = static_cast<std::uint32_t>(rogue.integer("storm", 0, 0, 10'000));
+  mischief.free_rides = rogue.boolean("free_rides", false);
   return mischief;
 }
 
@@ -137,13 +140,17 @@ void judge_orders(const Value& config, const Value& setup, std::uint32_t nodes) 
 FloodSettings flood_settings(const Scenario& scenario) {
   const Document document = Document::from_text(scenario.file, scenario.config);
   Reader config(document);
-  return read_settings(config, scenario.nodes);
+  FloodSettings settings = read_settings(config, scenario.nodes);
+  add_workload_rogues(scenario, settings);
+  return settings;
 }
 
 FloodSetup flood_setup(const Scenario& scenario) {
   const Document document = Document::from_text(scenario.file, scenario.setup);
   Reader setup(document);
-  return read_setup(setup, scenario.nodes);
+  FloodSetup read = read_setup(setup, scenario.nodes);
+  add_workload_requests(scenario, read);
+  return read;
 }
 
 Graph flood_graph(const Scenario& scenario, const Topology& topology) {
@@ -178,7 +185,7 @@ ProtocolFormat flood_format() {
       .roles = {},
       .verbs = {"log_out", "log_in", "checkpoint"},
       .messages = messages_of<flood::Message>(),
-      .operations = {},
+      .operations = {"search", "fetch"},
       .witnesses = with_those_of_the_world(
           {"query_covered_all", "query_repeated", "found_here", "found_elsewhere",
            "found_at_several", "found_nothing", "neighbour_lost", "neighbour_returned",
@@ -187,7 +194,7 @@ ProtocolFormat flood_format() {
           true),
       .other_roles = {"peer", "away"},
       .figures = {{"searches", count, "Searches that were answered"},
-                  {"searches_with_hits", count, "Searches that found at least one source"},
+                  {"searches_with_hits", count, "Searches that found at least one source, true or false"},
                   {"queries", count, "Queries sent; an expanding-ring search sends several"},
                   {"query_messages", count, "Messages that carried a query one hop"},
                   {"query_messages_repeated", count,
@@ -206,6 +213,7 @@ ProtocolFormat flood_format() {
                   {"sources_dropped", count, "Source peers that a fetch stopped using"},
                   {"chunk_bytes_wasted", bytes,
                    "Total size of the requested chunks that arrived and were not written"}}};
+  add_missing(all.figures, FloodTally::metrics());
   add_rules(all, flood_rule_table());
   return all;
 }

@@ -20,7 +20,11 @@ struct Mischief {
   bool bad_chunks = false;   // sends other bytes than those asked for
   bool ignores_ttl = false;  // passes queries on as far as they go
   std::uint32_t storm = 0;   // queries with fresh ids a second, to every neighbour
+  bool free_rides = false;   // answers no query with its own files
   friend bool operator==(const Mischief&, const Mischief&) = default;
+
+  // Free riding breaks no rule of the protocol.
+  [[nodiscard]] bool is_malicious() const { return *this != Mischief{.free_rides = true}; }
 };
 
 struct FloodSettings {
@@ -39,6 +43,7 @@ struct FloodOrder {
   Instant at;
   NodeId node;
   flood::Request request;
+  bool is_generated = false;  // by the workload
 };
 struct FloodSetup {
   std::vector<FloodFile> files;
@@ -48,7 +53,7 @@ struct FloodSetup {
 [[nodiscard]] ProtocolFormat flood_format();
 [[nodiscard]] RuleTable flood_rule_table();
 
-// From the texts a Scenario keeps.
+// From the texts a Scenario keeps. They include what its workload generates.
 [[nodiscard]] FloodSettings flood_settings(const Scenario& scenario);
 [[nodiscard]] FloodSetup flood_setup(const Scenario& scenario);
 // Throws ScenarioError where a file of links does not serve.

@@ -52,7 +52,8 @@ void FloodNews::stepped(Instant now, const flood::Flood& peer, const Event<flood
 }
 
 void FloodNews::noticed(const flood::Flood& peer, const flood::Notice& notice) {
-  if (const auto* source = std::get_if<flood::SourceDropped>(&notice))
+  const auto* source = std::get_if<flood::SourceDropped>(&notice);
+  if (source != nullptr && !story_.has_workload())
     say(peer,
         fmt::format("takes no more from n{}: {}", source->peer.value(), name_of(source->flaw)));
   if (!is_small_) return;

@@ -1,5 +1,6 @@
 #include "sim/protocols/flood/rogue.hpp"
 
+#include <algorithm>
 #include <string>
 
 #include "core/base/random.hpp"
@@ -8,6 +9,7 @@
 namespace lockstep::sim {
 
 void Rogue::misbehave(const Event<Alphabet>& event, std::size_t before, flood::Out& out) {
+  if (does_->free_rides) withhold_own_hits(before, out);
   for (std::size_t i = before; i < out.size(); ++i) {
     if (auto* send = std::get_if<Send<flood::Message>>(&out[i])) spoil(event, send->message);
   }
@@ -20,6 +22,17 @@ void Rogue::misbehave(const Event<Alphabet>& event, std::size_t before, flood::O
   }
   const auto* fired = std::get_if<TimerFired<flood::Timer>>(&event);
   if (does_->storm > 0 && fired != nullptr && fired->timer == flood::Timer::directory) storm(out);
+}
+
+// Nobody learns of its files, so nobody asks it for a chunk.
+void Rogue::withhold_own_hits(std::size_t before, flood::Out& out) const {
+  const auto is_own_hit = [&](const auto& effect) {
+    const auto* send = std::get_if<Send<flood::Message>>(&effect);
+    const auto* hit = send == nullptr ? nullptr : std::get_if<flood::Hit>(&send->message);
+    return hit != nullptr && hit->owner == peer_.self();
+  };
+  const auto first = out.begin() + static_cast<std::ptrdiff_t>(before);
+  out.erase(std::remove_if(first, out.end(), is_own_hit), out.end());
 }
 
 void Rogue::spoil(const Event<Alphabet>& event, flood::Message& message) const {

@@ -27,6 +27,7 @@ class Rogue {
 
  private:
   void misbehave(const Event<Alphabet>& event, std::size_t before, flood::Out& out);
+  void withhold_own_hits(std::size_t before, flood::Out& out) const;
   void spoil(const Event<Alphabet>& event, flood::Message& message) const;
   void storm(flood::Out& out);
 

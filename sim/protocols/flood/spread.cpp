@@ -11,7 +11,8 @@ namespace lockstep::sim {
 FloodWatchWithSpread::FloodWatchWithSpread(const Scenario& scenario, const FloodPlan& plan)
     : FloodWatch(scenario, plan),
       follows_searches_(scenario.nodes >= 10 && scenario.nodes <= 500 &&
-                        plan.setup.orders.size() < 10),
+                        plan.setup.orders.size() < 10 &&
+                        std::ranges::none_of(plan.setup.orders, &FloodOrder::is_generated)),
       nodes_(scenario.nodes) {}
 
 std::string FloodWatchWithSpread::take_news() {

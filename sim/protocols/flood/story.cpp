@@ -10,13 +10,17 @@ constexpr std::int64_t smallest_crowd = 10;
 
 FloodStory::FloodStory(const FloodSetup& setup) {
   for (const FloodOrder& order : setup.orders) {
-    if (!std::holds_alternative<flood::Unshare>(order.request)) ++crowds_[order.at].size;
+    if (order.is_generated) {
+      generated_.insert(order.at);
+    } else if (!std::holds_alternative<flood::Unshare>(order.request)) {
+      ++crowds_[order.at].size;
+    }
   }
   std::erase_if(crowds_, [](const auto& each) { return each.second.size < smallest_crowd; });
 }
 
 std::string FloodStory::ordered(Instant at, const flood::Request& request) const {
-  if (crowds_.contains(at)) return {};
+  if (crowds_.contains(at) || generated_.contains(at)) return {};
   if (const auto* fetch = std::get_if<flood::Fetch>(&request)) return "fetches " + fetch->title;
   const auto* search = std::get_if<flood::Search>(&request);
   if (search == nullptr) return {};
@@ -26,18 +30,21 @@ std::string FloodStory::ordered(Instant at, const flood::Request& request) const
 }
 
 std::string FloodStory::found(Times times, const std::string& text, const Peers& owners) {
+  if (generated_.contains(times.ordered)) return {};
   return (owners.empty() ? "finds nobody with " + text : "finds " + text + " at " + names(owners)) +
          count(times, true);
 }
 
 std::string FloodStory::fetched(Times times, const std::string& title, std::uint64_t size,
                                 const Peers& senders) {
+  if (generated_.contains(times.ordered)) return {};
   const std::string way =
       senders.empty() ? "" : fmt::format(": {} bytes from {}", size, names(senders));
   return "has " + title + " whole and offers it" + way + count(times, true);
 }
 
 std::string FloodStory::gave_up(Times times, const std::string& what, const std::string& why) {
+  if (generated_.contains(times.ordered)) return {};
   return "gives up " + what + ": " + why + count(times, false);
 }
 

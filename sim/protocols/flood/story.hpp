@@ -2,6 +2,7 @@
 //
 // Each call gives what follows the peer's name in a line of the story, or nothing. Many orders of
 // one instant are a crowd: only their ends are told, and with the last one how they all fared.
+// The requests of a workload would fill the story, and are left out.
 #pragma once
 
 #include <cstdint>
@@ -22,6 +23,7 @@ class FloodStory {
 
   explicit FloodStory(const FloodSetup& setup);
 
+  [[nodiscard]] bool has_workload() const { return !generated_.empty(); }
   [[nodiscard]] std::string ordered(Instant at, const flood::Request& request) const;
   [[nodiscard]] std::string found(Times times, const std::string& text, const Peers& owners);
   [[nodiscard]] std::string fetched(Times times, const std::string& title, std::uint64_t size,
@@ -39,6 +41,7 @@ class FloodStory {
   [[nodiscard]] std::string count(Times times, bool succeeded);
 
   std::map<Instant, Crowd> crowds_;
+  std::set<Instant> generated_;  // the times of the workload's requests
 };
 
 }  // namespace lockstep::sim

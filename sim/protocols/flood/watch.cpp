@@ -40,23 +40,14 @@ Duration longest_fetch(const Scenario& scenario, const FloodPlan& plan) {
 
 bool is_calm(const Scenario& scenario, const FloodSettings& settings) {
   const Network& network = scenario.network;
-  return scenario.faults.empty() && scenario.down.empty() && settings.rogues.empty() &&
+  const auto is_malicious = [](const auto& rogue) { return rogue.second.is_malicious(); };
+  return scenario.faults.empty() && scenario.down.empty() &&
+         std::ranges::none_of(settings.rogues, is_malicious) &&
          settings.machine.directory.start_linked &&
          farthest_hit(scenario, settings) < settings.machine.search.seen_for &&
          network.loss.never() && network.duplicate.never() && network.reorder.never() &&
          !narrowest_link(scenario) && network.platform.empty() && !network.regions &&
          !scenario.processors;
-}
-
-Duration longest_search(const FloodPlan& plan) {
-  const flood::SearchConfig& config = plan.settings.machine.search;
-  const bool rings =
-      std::any_of(plan.setup.orders.begin(), plan.setup.orders.end(), [](const FloodOrder& order) {
-        const auto* search = std::get_if<flood::Search>(&order.request);
-        return search != nullptr && search->strategy == flood::Strategy::ring;
-      });
-  const Duration all_rings = config.ring_wait * (config.max_ttl * (config.max_ttl + 1) / 2);
-  return rings ? std::max(config.answers_within, all_rings) : config.answers_within;
 }
 
 }  // namespace
@@ -67,16 +58,19 @@ FloodWatch::FloodWatch(const Scenario& scenario, const FloodPlan& plan)
       news_(plan.setup, scenario.nodes),
       traffic_(scenario, plan.settings, plan.setup),
       farthest_(farthest_hit(scenario, plan.settings)),
-      search_takes_(longest_search(plan)),
+      search_takes_(longest_search(plan.settings.machine.search, plan.setup)),
       fetch_takes_(longest_fetch(scenario, plan)),
       calm_(is_calm(scenario, plan.settings)),
       even_(calm_ && scenario.network.latency.shape == Latency::Shape::constant),
-      harms_(harms_of(scenario)) {
+      harms_(harms_of(scenario)),
+      requests_(plan.settings.machine, plan.setup) {
   const auto exempt = [&](NodeId node) {
     queries_.exempt(node);
     files_.exempt(node);
   };
-  for (const auto& [node, mischief] : plan.settings.rogues) exempt(node);
+  for (const auto& [node, mischief] : plan.settings.rogues) {
+    if (mischief.is_malicious()) exempt(node);
+  }
   for (const FloodFile& file : plan.setup.files) files_.exists(content_of(file, scenario.seed));
   for (const Fault& fault : scenario.faults) {
     const Corrupts corrupts = spec_of(fault.action).corrupts;
@@ -91,6 +85,7 @@ FloodWatch::FloodWatch(const Scenario& scenario, const FloodPlan& plan)
 void FloodWatch::crashed(Instant, NodeId node, const Rogue&) {
   const auto first = open_.lower_bound({node, RequestId()});
   open_.erase(first, open_.lower_bound({node.next(), RequestId()}));
+  requests_.crashed(node);
   changed_ = true;
 }
 
@@ -103,6 +98,8 @@ void FloodWatch::started(Instant, NodeId node, const std::vector<flood::Record>&
 
 void FloodWatch::stepped(Instant now, NodeId node, const Rogue& machine,
                          const Event<Alphabet>& event, const Effects<Alphabet>& effects) {
+  now_ = now;
+  requests_.stepped(now, machine.peer(), event, effects);
   queries_.stepped(now, node, machine.peer(), event, effects);
   files_.stepped(now, node, machine.peer().index(), event, effects);
   news_.stepped(now, machine.peer(), event, effects);
@@ -231,6 +228,7 @@ bool FloodWatch::settled(const Cluster<Rogue>& cluster) const {
 bool FloodWatch::is_undisturbed() const { return calm_ && !seen_.contains("neighbour_lost"); }
 
 void FloodWatch::finished(Instant now, const Cluster<Rogue>& cluster) {
+  now_ = now;
   traffic_.finished(now, cluster.machines, violations_);
   settled_ = now - farthest_;
   const bool whole = is_undisturbed();
@@ -313,6 +311,17 @@ void FloodWatch::add_figures(std::vector<std::pair<std::string, double>>& figure
       {"sources_dropped", sources_dropped_},
       {"chunk_bytes_wasted", traffic_.wasted_bytes()}};
   for (const auto& [name, count] : counts) figures.emplace_back(name, static_cast<double>(count));
+  Outcome measured;
+  tally().add_metrics(now_, measured);
+  figures.insert(figures.end(), measured.figures.begin(), measured.figures.end());
+}
+
+// Adds what add_figures() has no place for.
+void FloodWatch::complete_figures(Instant, const ServiceTimeline&, Outcome& outcome) const {
+  Outcome measured;
+  tally().add_metrics(now_, measured);
+  for (std::string& name : measured.lower_bounds) outcome.lower_bounds.push_back(std::move(name));
+  outcome.remarks += measured.remarks;
 }
 
 }  // namespace lockstep::sim

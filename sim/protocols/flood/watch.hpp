@@ -15,6 +15,7 @@
 #include "sim/protocols/flood/format.hpp"
 #include "sim/protocols/flood/news.hpp"
 #include "sim/protocols/flood/queries.hpp"
+#include "sim/protocols/flood/requests.hpp"
 #include "sim/protocols/flood/rogue.hpp"
 #include "sim/protocols/flood/traffic.hpp"
 #include "sim/world/random_faults/harms.hpp"
@@ -48,8 +49,13 @@ class FloodWatch {
   [[nodiscard]] std::vector<Violation>& violations() { return violations_; }
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
+  void complete_figures(Instant end, const ServiceTimeline& timeline, Outcome& outcome) const;
   void list_checks(CheckList& checks) const;
   void add_signs(PremiseSigns& signs) const;
+
+ protected:
+  [[nodiscard]] const FloodTally& tally() const { return requests_.tally(); }
+  [[nodiscard]] Instant latest_step() const { return now_; }
 
  private:
   void look_at(const flood::Notice& notice);
@@ -87,6 +93,8 @@ class FloodWatch {
   Instant settled_;  // floods that began earlier had ended when the run did
   Harms harms_;
   bool was_asked_to_search_ = false, was_asked_to_fetch_ = false;
+  FloodRequests requests_;
+  Instant now_;  // of the latest step, and finally the end of the run
 };
 
 }  // namespace lockstep::sim

@@ -100,6 +100,12 @@ void RaftAndFloodWatch::add_figures(std::vector<std::pair<std::string, double>>&
   flood_.add_figures(figures);
 }
 
+void RaftAndFloodWatch::complete_figures(Instant end, const ServiceTimeline& timeline,
+                                         Outcome& outcome) const {
+  RaftWatch::complete_figures(end, timeline, outcome);
+  flood_.complete_figures(end, timeline, outcome);
+}
+
 void RaftAndFloodWatch::list_checks(CheckList& checks) const {
   raft_.list_checks(checks);
   flood_.list_checks(checks);

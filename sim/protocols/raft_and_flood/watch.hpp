@@ -49,7 +49,7 @@ class RaftAndFloodWatch {
   void finished(Instant now, const Cluster<RaftAndFlood>& cluster);
   [[nodiscard]] ServiceState service(const Cluster<RaftAndFlood>& cluster) const;
   [[nodiscard]] std::uint64_t service_changes() const { return raft_.service_changes(); }
-  static constexpr auto complete_figures = RaftWatch::complete_figures;
+  void complete_figures(Instant end, const ServiceTimeline& timeline, Outcome& outcome) const;
   [[nodiscard]] std::optional<Instant> leader_since() const { return raft_.leader_since(); }
   [[nodiscard]] std::optional<std::pair<NodeId, Instant>> elected() const {
     return raft_.elected();

@@ -235,7 +235,7 @@ Candidates fewer_nodes(const Json& scenario) {
 Candidates fewer_clients(const Json& scenario) {
   Candidates out;
   if (!scenario.contains("workload")) return out;
-  const std::uint32_t clients = scenario["workload"]["clients"].get<std::uint32_t>();
+  const std::uint32_t clients = scenario["workload"].value("clients", 0U);
   Json none = scenario;
   none.erase("workload");
   for (std::uint32_t c = clients; c > 0; --c) rename_in_faults(none, 'c', c);

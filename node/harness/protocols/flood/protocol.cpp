@@ -35,6 +35,12 @@ FloodProtocol::FloodProtocol(const sim::Scenario& scenario)
       setup_(sim::flood_setup(scenario)),
       peers_(scenario.nodes) {}
 
+void FloodProtocol::stopped(std::uint32_t node) {
+  peers_.at(node).neighbours.clear();
+  peers_.at(node).chunks.clear();
+  tally_.crashed(NodeId(node + 1));
+}
+
 NodeStatus FloodProtocol::read_status(std::uint32_t node, const nlohmann::json& status,
                                       Instant at) {
   std::set<std::uint64_t> neighbours;
@@ -96,8 +102,10 @@ void FloodProtocol::search(const flood::Search& search, Instant at, NodeProcess&
   if (search.ttl != 0) target += fmt::format("&ttl={}", search.ttl);
   // It may have to wait for those before it.
   const Duration patience = config_.machine.search.answers_within * 10 + seconds(6);
+  const std::size_t number = tally_.search_asked(at, NodeId(node.place() + 1));
   node.call({.method = "GET", .target = std::move(target)}, patience,
-            [this, &node, at, text = search.text](const net::HttpResult& result) {
+            [this, &node, at, number, text = search.text](const net::HttpResult& result) {
+              if (!is_over_) tally_.search(number).result = result_of(result);
               if (result.status == 200)
                 return found(node, text, at, nlohmann::json::parse(result.body, nullptr, false));
               if (result.status == 503 || result.status == 409)
@@ -112,6 +120,23 @@ void FloodProtocol::search(const flood::Search& search, Instant at, NodeProcess&
                                    result.error),
                        node.place(), node.now());
             });
+}
+
+// A source is true if the scenario has a file of that name and size.
+sim::FloodTally::SearchResult FloodProtocol::result_of(const net::HttpResult& result) const {
+  using enum sim::FloodTally::SearchResult;
+  if (result.status == 503 || result.status == 409) return refused;
+  const auto answer = nlohmann::json::parse(result.body, nullptr, false);
+  if (result.status != 200 || !answer.is_object()) return open;
+  const auto sources = answer.value("sources", nlohmann::json::array());
+  for (const auto& source : sources) {
+    const std::string title = text_in(source, "name");
+    const auto is_it = [&](const sim::FloodFile& file) {
+      return file.title == title && file.size == number_in(source, "size");
+    };
+    if (std::ranges::any_of(setup_.files, is_it)) return true_source;
+  }
+  return sources.empty() ? nothing : false_sources;
 }
 
 void FloodProtocol::found(NodeProcess& node, const std::string& text, Instant at,
@@ -136,6 +161,12 @@ void FloodProtocol::found(NodeProcess& node, const std::string& text, Instant at
 }
 
 void FloodProtocol::fetch(const std::string& title, Instant at, NodeProcess& node) {
+  const NodeId self(node.place() + 1);
+  const bool is_here = whole_.contains({node.place(), title}) ||
+                       std::ranges::any_of(setup_.files, [&](const sim::FloodFile& file) {
+                         return file.title == title && std::ranges::count(file.on, self) > 0;
+                       });
+  tally_.fetch_asked(at, self, title, is_here);
   node.call({.method = "POST", .target = "/v1/files/" + percent_encoded(title) + "/fetch"},
             told_within, [this, &node, at, title](const net::HttpResult& result) {
               peers_.at(node.place()).wanted.emplace(title, at);
@@ -148,10 +179,12 @@ void FloodProtocol::ended(NodeProcess& node, const std::string& title, const nlo
   while (const auto order = peers_.at(node.place()).wanted.extract(title)) {
     const sim::FloodStory::Times times{order.mapped(), node.now()};
     if (text_in(end, "outcome") != "done") {
+      tally_.fetch_failed(node.now(), NodeId(node.place() + 1), title);
       tell(node.now(), node.place(), "gave_up",
            story_.gave_up(times, title, text_in(end, "reason")));
       continue;
     }
+    tally_.fetch_finished(node.now(), NodeId(node.place() + 1), title);
     const auto senders = end.value("sources", sim::FloodStory::Peers());
     sources_.insert(senders);
     witnesses_.insert("fetched");
@@ -172,9 +205,21 @@ void FloodProtocol::ask_more(NodeProcess& node) {
 
 void FloodProtocol::look_at_fetches(NodeProcess& node, const nlohmann::json& fetches) {
   std::set<std::string> under_way;  // an end of that name is an earlier fetch's
+  const NodeId self(node.place() + 1);
+  std::vector<std::string> queued;
+  bool has_progressed = false;
   for (const auto& each : fetches.value("under_way", nlohmann::json::array())) {
     sources_.insert(each.value("sources", std::set<std::uint64_t>()));
-    under_way.insert(text_in(each, "name"));
+    const std::string title = text_in(each, "name");
+    under_way.insert(title);
+    if (text_in(each, "state") == "queued") queued.push_back(title);
+    const std::uint64_t chunks = number_in(each, "chunks_here");
+    if (std::exchange(peers_.at(node.place()).chunks[title], chunks) >= chunks) continue;
+    tally_.fetch_progressed(node.now(), self, title);
+    has_progressed = true;
+  }
+  for (const std::string& title : queued) {
+    if (has_progressed) tally_.fetch_progressed(node.now(), self, title);
   }
   for (const auto& each : fetches.value("ended", nlohmann::json::array())) {
     if (const std::string title = text_in(each, "name"); !under_way.contains(title))
@@ -245,6 +290,13 @@ Conclusion FloodProtocol::conclude(const std::vector<sim::TracedFault>&, Instant
       {"sources_dropped", dropped}};
   found.figures.assign(std::begin(figures), std::end(figures));
   return found;
+}
+
+void FloodProtocol::complete_figures(Instant ended, const sim::ServiceTimeline&,
+                                     sim::Outcome& outcome) const {
+  tally_.add_metrics(ended, outcome);
+  for (const std::string& name : unmeasured()) sim::set_figure(name, std::nan(""), outcome);
+  tally_.doubt_recovery(scenario_.expect, calm_since_, ended, outcome);
 }
 
 void FloodProtocol::tell(Instant at, std::uint32_t node, std::string kind, std::string text) {

@@ -13,9 +13,11 @@
 #include <vector>
 
 #include "core/flood/requests.hpp"
+#include "net/http/client.hpp"
 #include "node/harness/protocols/protocol.hpp"
 #include "sim/protocols/flood/format.hpp"
 #include "sim/protocols/flood/story.hpp"
+#include "sim/protocols/flood/tally.hpp"
 
 namespace lockstep::processes {
 
@@ -29,11 +31,12 @@ class FloodProtocol final : public Protocol {
   [[nodiscard]] std::vector<std::string> differences() const override;
   [[nodiscard]] const Names& rules() const override;
   [[nodiscard]] const Names& unknowable() const override;
+  [[nodiscard]] Names unmeasured() const override;
 
   // Puts its files into its shared folder.
   [[nodiscard]] Settings prepare(const Home& home) const override;
   void started(std::uint32_t node) override { peers_.at(node).asking = false; }
-  void stopped(std::uint32_t node) override { peers_.at(node).neighbours.clear(); }
+  void stopped(std::uint32_t node) override;
 
   [[nodiscard]] std::string status_target() const override { return "/v1/directory"; }
   NodeStatus read_status(std::uint32_t node, const nlohmann::json& status, Instant at) override;
@@ -55,17 +58,25 @@ class FloodProtocol final : public Protocol {
   void read_disk(const Home& home, const Clock& clock, Instant ended) override;
   [[nodiscard]] Conclusion conclude(const std::vector<sim::TracedFault>& faults,
                                     Instant ended) override;
+  void ends(const std::vector<sim::EndpointSet>&, Instant calm_since) override {
+    calm_since_ = calm_since;
+    is_over_ = true;
+  }
+  void complete_figures(Instant ended, const sim::ServiceTimeline& timeline,
+                        sim::Outcome& outcome) const override;
 
  private:
   struct Peer {
-    std::set<std::uint64_t> neighbours;  // ids; of this incarnation
-    std::multimap<std::string, Instant> wanted;  // ordered then, and not come yet
-    bool asking = false;                 // for its fetches
-    std::uint64_t indexed = 0;           // files, as the story has told
+    std::set<std::uint64_t> neighbours;           // ids; of this incarnation
+    std::multimap<std::string, Instant> wanted;   // ordered then, and not come yet
+    bool asking = false;                          // for its fetches
+    std::uint64_t indexed = 0;                    // files, as the story has told
+    std::map<std::string, std::uint64_t> chunks;  // that each fetch had when it was last seen
   };
   void search(const flood::Search& search, Instant at, NodeProcess& node);
   void fetch(const std::string& title, Instant at, NodeProcess& node);
   void found(NodeProcess& node, const std::string& text, Instant at, const nlohmann::json& answer);
+  [[nodiscard]] sim::FloodTally::SearchResult result_of(const net::HttpResult& result) const;
   void look_at_fetches(NodeProcess& node, const nlohmann::json& fetches);
   void ended(NodeProcess& node, const std::string& title, const nlohmann::json& end);
   void tell(Instant at, std::uint32_t node, std::string kind, std::string text);
@@ -75,6 +86,9 @@ class FloodProtocol final : public Protocol {
   const sim::FloodSettings config_;
   const sim::FloodSetup setup_;
   sim::FloodStory story_{setup_};
+  sim::FloodTally tally_{config_.machine, setup_};
+  Instant calm_since_;
+  bool is_over_ = false;  // nodes that shut down refuse their open searches
   std::vector<Peer> peers_;
   Names witnesses_;
   std::set<std::uint64_t> senders_;                        // ids: they sent bytes of files

@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "node/harness/protocols/flood/protocol.hpp"
+#include "sim/scenario/file_workload.hpp"
 
 namespace lockstep::processes {
 namespace {
@@ -63,6 +64,10 @@ std::vector<Obstacle> FloodProtocol::obstacles() const {
   std::vector<Obstacle> found;
   if (config_.topology.shape != sim::Topology::Shape::complete)
     found.push_back({"config.topology", "real nodes always form a complete graph"});
+  const auto workload = sim::file_workload_of(scenario_).value_or(sim::FileWorkload());
+  if (workload.liars > 0) found.push_back({"workload.liars", "lockstepd cannot be made to lie"});
+  if (workload.free_riders > 0)
+    found.push_back({"workload.free_riders", "lockstepd offers all of its files"});
   if (!config_.rogues.empty())
     found.push_back({"config.rogues", "a real node cannot be made malicious"});
   for (std::size_t i = 0; i < scenario_.faults.size(); ++i) {
@@ -80,7 +85,7 @@ std::vector<Obstacle> FloodProtocol::obstacles() const {
     if (search == nullptr) continue;
     if (search->strategy != flood::Strategy::flood || search->permille != 1000)
       found.push_back(
-          {"setup.orders",
+          {order.is_generated ? "workload.strategy" : "setup.orders",
            "strategy and permille are not supported: a real node searches only by flooding"});
   }
   return found;
@@ -100,6 +105,10 @@ const Names& FloodProtocol::unknowable() const {
   static const Names names{"query_covered_all", "query_repeated", "false_manifest", "resumed",
                            "records_lost"};
   return names;
+}
+
+Names FloodProtocol::unmeasured() const {
+  return {"messages_per_search", "first_true_hit_p50_ms", "first_true_hit_p90_ms"};
 }
 
 Settings FloodProtocol::prepare(const Home& home) const {
