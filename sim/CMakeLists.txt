@@ -97,6 +97,8 @@ sim_part(protocol_groups_journal COLD FOLDERS protocols/groups/journal USES prot
 
 # One part for each protocol. It uses the folder of its name in core, and the parts named here.
 set(raft_uses core_kv)
+set(bully_uses sim_write_client)
+set(advanced_bully_uses sim_write_client)
 set(pbft_uses protocol_raft sim_hosted)
 set(store_uses sim_protocols protocol_raft)
 set(groups_uses protocol_store protocol_groups_journal)
@@ -121,6 +123,7 @@ if(LOCKSTEP_UNITY AND NOT LOCKSTEP_LARGE_UNITS)
 endif()
 sim_part(sim_built_in COLD FOLDERS protocols/built_in.cpp)  # a program may define this file's functions itself
 sim_part(sim_registration COLD FOLDERS cmd/registration.cpp)
+sim_part(sim_write_client FOLDERS protocols/write_client.cpp USES core_advanced_bully)
 sim_part(sim_protocols COLD FOLDERS protocols)
 
 sim_part(sim_real COLD FOLDERS real USES sim_hosted core_journal)

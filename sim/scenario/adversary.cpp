@@ -6,6 +6,7 @@
 #include "sim/scenario/parse_treason.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/scenario/suggest.hpp"
+#include "sim/scenario/traitor_count.hpp"
 
 namespace lockstep::byzantine {
 namespace {
@@ -91,8 +92,11 @@ std::shared_ptr<const AdversaryPlan> read_adversary(const sim::Value& value,
                                                     const sim::ParseContext& context) {
   sim::Reader reader = value.object();
   auto plan = std::make_shared<AdversaryPlan>();
-  if (const auto traitors = reader.take("traitors"))
-    plan->traitors = read_different_nodes(*traitors, context.nodes);
+  const auto traitors = reader.take("traitors");
+  if (traitors) {
+    const auto counted = sim::read_traitor_count(*traitors, context.nodes);
+    plan->traitors = counted ? *counted : read_different_nodes(*traitors, context.nodes);
+  }
   plan->from = Instant() + reader.duration("from", {});
   if (plan->from.since_start() >= context.duration)
     reader.fail("from", "is not before the end of the scenario; make it earlier");
@@ -101,7 +105,7 @@ std::shared_ptr<const AdversaryPlan> read_adversary(const sim::Value& value,
       plan->sends.push_back(read_scripted_message(item.object(), *plan, context));
   }
   if (const auto compose = reader.take("compose")) {
-    if (plan->traitors.empty())
+    if (!traitors)
       compose->fail_at_key("needs a traitor; add 'traitors', which may also name twins");
     if (context.format.byzantine->prototypes.empty()) {
       compose->fail_at_key("the protocol " + context.format.name +
@@ -109,11 +113,12 @@ std::shared_ptr<const AdversaryPlan> read_adversary(const sim::Value& value,
     }
     for (const sim::Value& item : sim::one_or_more(*compose))
       plan->compositions.push_back(read_composition(item.object(), *plan));
+    if (plan->traitors.empty()) plan->compositions.clear();  // the first point of a sweep
   }
   if (const auto slow = reader.take("slow")) plan->slow = read_slow_messages(slow->object());
   if (const auto code = reader.take("code")) plan->code = read_code_name(*code, context.format);
   reader.finish();
-  if (!plan->chooses_delays() && !reader.has("sends") && plan->compositions.empty())
+  if (!plan->chooses_delays() && !reader.has("sends") && !reader.has("compose"))
     reader.fail("does nothing; add 'sends', 'compose', 'slow' or 'code'");
   return plan;
 }

@@ -269,8 +269,8 @@ TEST_CASE("contradictory workloads and claims are refused") {
              "did you mean 'duration'?"));
   CHECK(says(parse_error_of(R"("expect": {"linearizable": true})"), "there are no clients"));
   CHECK(
-      says(parse_error_of(R"("expect": {"linearizable": true})", "bully"), "bully has no clients"));
-  CHECK(says(parse_error_of(R"("workload": {"clients": 1})", "bully"), "bully has no clients"));
+      says(parse_error_of(R"("expect": {"linearizable": true})", "flood"), "flood has no clients"));
+  CHECK(says(parse_error_of(R"("workload": {"clients": 1})", "flood"), "flood has no clients"));
   CHECK(says(parse_error_of(R"("expect": {"sometimes": ["leader_chnged"]})"), "'leader_changed'?"));
   CHECK(says(parse_error_of(R"("expect": {"violates": "log matchin"})"),
              "did you mean 'log matching'?"));

@@ -14,7 +14,6 @@
 #include "sim/world/fabric/platform_config.hpp"
 #include "sim/world/idle_remarks.hpp"
 #include "sim/world/outcome.hpp"
-#include "sim/world/registry.hpp"
 #include "sim/world/run_remarks.hpp"
 #include "sim/world/unused_keys.hpp"
 #include "sim/world/utilisation.hpp"
@@ -27,21 +26,10 @@ constexpr RemarkKind distant_connections{"distant_connections", Severity::note};
 constexpr RemarkKind unused_platform_setting{"unused_platform_setting"};
 constexpr RemarkKind unused_resource{"unused_resource"};
 
-// The built-in protocols do not all have a Byzantine declaration, but their attacks say this too.
-bool tolerates_lies(const ProtocolFormat& format) {
-  const auto has_twins = [&](const Protocol& protocol) {
-    return protocol.format.name == format.name && protocol.attacks &&
-           std::ranges::any_of(protocol.attacks->survives, [](const FaultKind& kind) {
-             return std::string_view(kind.name) == "twins";
-           });
-  };
-  return format.byzantine || std::ranges::any_of(protocols(), has_twins);
-}
-
 // Such clients send to all nodes, or are a part of the protocol.
 bool clients_choose_their_nodes(const ProtocolFormat& format) {
   const hosted::Service* const service = hosted::service_of(format);
-  return tolerates_lies(format) || (service != nullptr && service->open_clients);
+  return format.byzantine || (service != nullptr && service->open_clients);
 }
 
 void note_regions(const Scenario& scenario, Remarks& remarks) {

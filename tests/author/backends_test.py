@@ -51,6 +51,13 @@ class Backends(Case):
             self.assertIn("records_lost", manifest_of(summary)["unknowable_witnesses"])
             self.assertEqual([path.name for path in (summary["path"] / "nodes/n1").iterdir()], ["log.ndjson"])
 
+    def test_the_clients_of_both_elections_write_on_real_nodes(self):
+        for protocol, flags in ("advanced_bully", REAL), ("advanced_bully", GENERIC), ("bully", REAL):
+            with self.subTest(protocol=protocol, flags=flags):
+                scenario = {"protocol": protocol, **PROTOCOLS.get(protocol, {}), **CLIENTS}
+                summary = self.run_until(lambda run: run["figures"]["operations_ok"] > 2, scenario, *flags)
+                self.assertGreater(summary["figures"]["latency_p50_ms"], 0)
+
     def test_lockstepd_refuses_other_protocols(self):
         refusal = self.lockstep("run", self.write({"protocol": "bully"}), *REAL, "--node", "lockstepd", code=65)
         self.assertRegex(refusal, "protocol: .*--node generic")

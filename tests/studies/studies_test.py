@@ -78,7 +78,7 @@ def check_five_sites(checks, folder, program):
 def check_failures(checks, folder, program):
     wrong = study(folder, "failover", "--set", "expect.sweep[0].is=> 1 h")
     checks.that(wrong.returncode == 1 and "does not hold: min of failover_ms" in wrong.stdout, "a wrong claim", wrong)
-    sweep = next(folder.glob("results/studies/failover/latest/sweeps/*"))
+    sweep = next(folder.glob("results/studies/failover/latest/sweeps/raft-scenario"))
     checks.equal(program.run("sweep", sweep, "--status").code, 1, "--status judges it as well")
     checks.equal((sweep / "latest/claims.csv").read_text().count(",false"), 3, "at each protocol")
     checks.equal(study(folder, "nothing").returncode, 64, "no such study")

@@ -12,6 +12,7 @@
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/rounds.hpp"
+#include "sim/scenario/traitor_count.hpp"
 #include "sim/world/idle_remarks.hpp"
 
 namespace lockstep::sim {
@@ -77,6 +78,7 @@ std::map<std::string, ListedFaults> faults_by_kind(const Scenario& scenario) {
     const Fault& fault = scenario.faults[i];
     // The run itself reports a fault whose event never came.
     if (fault.when == Fault::When::event && fault.trigger.kind != Trigger::Kind::struck) continue;
+    if (corrupts_nobody(fault.action)) continue;
     ListedFaults& listed = kinds[key_of(fault.action)];
     listed.places.push_back(fmt::format("faults[{}]", i));
     listed.needs_running_node = std::holds_alternative<Crash>(fault.action) ||
@@ -108,6 +110,7 @@ void note_idle_traitors(const Scenario& scenario, Outcome& outcome) {
   // If no such fault has struck, another note says so.
   const std::size_t faults = hits_of(outcome, "traitor", false) > 0 ? scenario.faults.size() : 0;
   for (std::size_t i = 0; i < faults; ++i) {
+    if (corrupts_nobody(scenario.faults[i].action)) continue;
     if (const auto* traitor = std::get_if<Traitor>(&scenario.faults[i].action)) {
       for (const Treason& treason : traitor->does) add(treason, fmt::format("faults[{}]", i));
     }

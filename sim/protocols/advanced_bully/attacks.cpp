@@ -211,7 +211,8 @@ std::optional<Duration> election_owed(const Scenario& scenario, const Harms& har
 std::optional<Duration> owes_advanced_bully(const Scenario& scenario, const Harms& harms) {
   if (harms.one_way && (has_fault<Cut>(scenario) || has_fault<Traitor>(scenario)))
     return std::nullopt;
-  return election_owed(scenario, harms);
+  const auto election = election_owed(scenario, harms), clients = clients_need(scenario, harms);
+  return election && clients ? std::optional(*election + *clients) : std::nullopt;
 }
 
 }  // namespace
@@ -251,7 +252,8 @@ Attacks advanced_bully_attacks() {
           // From 100 ms on, the failure predictor may ask for a handover on purpose.
           .timely_links = TimelyLinks{.longest_delay = milliseconds(60),
                                       .elected_within = seconds(100),
-                                      .observed_for = seconds(400)}};
+                                      .observed_for = seconds(400)},
+          .draws_clients = false};
 }
 
 }  // namespace lockstep::sim

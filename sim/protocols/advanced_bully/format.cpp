@@ -5,6 +5,7 @@
 #include "core/advanced_bully/messages.hpp"
 #include "sim/base/member_name.hpp"
 #include "sim/protocols/advanced_bully/hospital.hpp"
+#include "sim/protocols/election_figures.hpp"
 #include "sim/world/faults/described.hpp"
 #include "sim/world/rosters.hpp"
 
@@ -103,7 +104,7 @@ ProtocolFormat advanced_bully_format() {
       .name = "advanced_bully",
       .read_config = [](Reader& config, std::uint32_t nodes) { (void)read(config, nodes); },
       .read_setup = [](Reader& setup, std::uint32_t nodes) { (void)read_hospitals(setup, nodes); },
-      .has_clients = false,
+      .has_clients = true,
       .has_records = true,
       .measures = true,
       .changes_members = true,
@@ -116,7 +117,7 @@ ProtocolFormat advanced_bully_format() {
       .verbs = {"start_election", "hand_over", "act", "name_members", "checkpoint", "vote_twice",
                 "act_large"},
       .messages = messages_of<advanced_bully::Words<>>(),
-      .operations = {},
+      .operations = {"put"},
       .witnesses = with_those_of_the_world(
           {"coordinator_changed", "two_coordinators", "quorum_failed", "handed_over",
            "failure_predicted", "offender_found", "offender_struck", "action_taken",
@@ -125,8 +126,8 @@ ProtocolFormat advanced_bully_format() {
       .other_roles = {"electing", "waiting"},
       .server_keys = {"predicts", "hysteresis", "min_office", "lease"},
       .state = {{"term"}, {"leader", StateField::Kind::nodes}},
-      .figures = {{"elections", count, "Elections started by any node"},
-                  {"coordinator_changes", count, "Times that a different node became coordinator"},
+      .figures = {election_figures::elections,
+                  election_figures::changes,
                   {"quorums_failed", count, "Times that a node found that it had no quorum"},
                   {"failures_predicted", count,
                    "Times that a follower predicted that its leader would fail"},
@@ -137,15 +138,12 @@ ProtocolFormat advanced_bully_format() {
                    "Writes to the guarded resource, counted at each node that kept the write"},
                   {"tokens_refused", count,
                    "Times that a resource rejected an older fencing token"},
-                  {"last_coordinator", number, "ID of the last coordinator; 0 if there was none"},
-                  {"last_coordinator_ms", instant,
-                   "Time at which the last coordinator took over; no value if there was none",
-                   "last_coordinator_at_ms"},
+                  election_figures::last_coordinator,
+                  election_figures::last_takeover,
                   {"failures_noted", count, "Audit trail entries that record a node as down"},
                   {"recoveries_noted", count, "Audit trail entries that record a node as back up"},
-                  {"longest_vacancy_ms", duration,
-                   "Longest time in which no running leader was allowed to act, after the first "
-                   "that was; includes all of an outage in which the run ends"}}};
+                  election_figures::longest_vacancy,
+                  election_figures::messages}};
   add_rules(all, advanced_bully_rule_table());
   return all;
 }

@@ -18,7 +18,7 @@
 #include "sim/protocols/advanced_bully/resources.hpp"
 #include "sim/protocols/advanced_bully/rules.hpp"
 #include "sim/protocols/advanced_bully/values.hpp"
-#include "sim/world/no_client.hpp"
+#include "sim/protocols/write_client.hpp"
 #include "sim/world/processor/signatures.hpp"
 #include "sim/world/protocol.hpp"
 #include "sim/world/roster_operator.hpp"
@@ -64,6 +64,12 @@ class ElectionWatch {
     seen_[node.value() - 1] = {};
   }
 
+  // A traitor that is chosen by its role or at random is known only now.
+  void corrupted(NodeId node) {
+    exempt({{Target::Kind::node, node}});
+    corrupted_.insert(node);
+  }
+
   void clock_tells(Instant told) { told_ = told; }
   void stepped(Instant now, NodeId node, const AdvancedBully& machine,
                const Event<advanced_bully::Alphabet>& event,
@@ -107,7 +113,8 @@ class ElectionWatch {
     for (auto& violation : deeds_.violations()) rules_.violations().push_back(std::move(violation));
     deeds_.violations().clear();
     if (after == before) return;
-    lease_changes_ += after.acts != before.acts;
+    service_changes_ +=
+        after.acts != before.acts || (!corrupted_.empty() && after.leader != before.leader);
     coordinators_ += static_cast<int>(after.role == RoleName::coordinator) -
                      static_cast<int>(before.role == RoleName::coordinator);
     if (before.role != RoleName::coordinator && after.role == RoleName::coordinator) {
@@ -133,16 +140,19 @@ class ElectionWatch {
   [[nodiscard]] bool settled(const Cluster<AdvancedBully>& cluster) const {
     return AdvancedBullyRules::settled(groups({}, cluster));
   }
-  // The election serves while a running coordinator reaches its quorum and may act.
+  // The election serves while a running coordinator reaches its quorum and may act. What a
+  // traitor believes counts only as far as the others follow it.
   [[nodiscard]] ServiceState service(const Cluster<AdvancedBully>& cluster) const {
     ServiceState state;
     for (std::uint32_t n = 0; n < cluster.machines.size(); ++n) {
       const AdvancedBully* const machine = cluster.machines[n];
       if (machine == nullptr || seen_[n].role != RoleName::coordinator) continue;
       std::set<NodeId> reached;
-      for (const auto other : reached_by(n, cluster.groups, cluster.links))
-        reached.emplace(other + 1);
-      state.may_act = state.may_act || (seen_[n].acts && !reached.empty());
+      const bool is_honest = !corrupted_.contains(machine->self());
+      for (const auto other : reached_by(n, cluster.groups, cluster.links)) {
+        if (is_honest || seen_[other].leader == machine->self()) reached.emplace(other + 1);
+      }
+      state.may_act = state.may_act || (is_honest && seen_[n].acts && !reached.empty());
       const auto& ruling = machine->ruling();
       const advanced_bully::Proofs none;
       if (!electorate(promised_, machine->roster(), ruling ? ruling->struck : none).elects(reached))
@@ -153,7 +163,7 @@ class ElectionWatch {
     return state;
   }
   [[nodiscard]] std::uint64_t service_changes() const {
-    return lease_changes_ + lists_.roster().number.value();
+    return service_changes_ + lists_.roster().number.value();
   }
   // Whether a wiped disk has cost the quorum depends on the run, so the fuzzer cannot know.
   [[nodiscard]] bool lacks_quorum(const Cluster<AdvancedBully>& cluster) const {
@@ -215,6 +225,7 @@ class ElectionWatch {
     figures.emplace_back("failures_noted", static_cast<double>(down_));
     figures.emplace_back("recoveries_noted", static_cast<double>(back_));
     figures.emplace_back("longest_vacancy_ms", leases_.longest_vacancy().milliseconds());
+    figures.emplace_back("election_messages", static_cast<double>(messages_));
   }
   void list_checks(CheckList& checks) const {
     progress_.list_checks(checks);
@@ -310,6 +321,12 @@ class ElectionWatch {
     return received != nullptr &&
            std::holds_alternative<advanced_bully::HandOverAsked>(received->message);
   }
+  static bool is_about_election(const advanced_bully::Message& message) {
+    return !is_worthless_later(message) && !is_bulk(message) &&
+           !std::holds_alternative<advanced_bully::ActAccepted>(message) &&
+           !std::holds_alternative<advanced_bully::ActRefused>(message) &&
+           !std::holds_alternative<advanced_bully::ValuesWanted>(message);
+  }
   static Duration longest_hand_over(const advanced_bully::Config& config) {
     return (config.answer_timeout + config.coordinator_timeout) * 2;
   }
@@ -322,6 +339,7 @@ class ElectionWatch {
         struck_ += std::holds_alternative<advanced_bully::Struck>(record);
       }
     } else if (const auto* send = std::get_if<Send<advanced_bully::Message>>(&effect)) {
+      messages_ += is_about_election(send->message);
       const auto* resigned = std::get_if<advanced_bully::Resigned>(&send->message);
       if (resigned != nullptr && resigned->successor != nobody) resigned_ = now;
     } else if (const auto* notify = std::get_if<Notify<audit::What>>(&effect)) {
@@ -381,7 +399,8 @@ class ElectionWatch {
   Instant told_;  // by the clock of the node that takes a step
   Duration hand_over_;
   bool announces_;
-  std::set<NodeId> traitors_;
+  std::set<NodeId> traitors_;  // includes those that the scenario names for later
+  std::set<NodeId> corrupted_;
   std::optional<RosterNumber> counted_;  // the roster to which has_quorum_ applies
   bool has_quorum_ = true;
   std::vector<Seen> seen_;
@@ -391,21 +410,22 @@ class ElectionWatch {
   Instant since_;
   int coordinators_ = 0;
   bool changed_ = false, two_ = false;
-  std::uint64_t lease_changes_ = 0;  // times that a node began or ceased to be allowed to act
+  std::uint64_t service_changes_ = 0, messages_ = 0;
   std::optional<Instant> resigned_;  // latest
   std::uint64_t elections_ = 0, changes_ = 0, failed_ = 0, predicted_ = 0, asked_ = 0,
                 offences_ = 0, struck_ = 0, actions_ = 0, refused_ = 0, down_ = 0, back_ = 0;
 };
 
-struct AdvancedBullyProtocol : WithoutClients {
+struct AdvancedBullyProtocol : WithWriteClients {
   using Machine = AdvancedBully;
   using Config = WithRosters<advanced_bully::Config>;
   using Operator = RosterOperator<Machine>;
   using Watch = ElectionWatch;
-  static constexpr HookSet hooks = {Hook::wiped,      Hook::cluster_operator, Hook::field,
-                                    Hook::released,   Hook::clock_tells,      Hook::elected,
-                                    Hook::note_quiet, Hook::needs_room,       Hook::hears_full_disk,
-                                    Hook::take_news};
+  static constexpr HookSet hooks = {
+      Hook::wiped,           Hook::cluster_operator, Hook::field,      Hook::released,
+      Hook::clock_tells,     Hook::elected,          Hook::note_quiet, Hook::needs_room,
+      Hook::hears_full_disk, Hook::take_news,        Hook::corrupted,  Hook::client_connections,
+      Hook::has_registers};
 
   static Config config(const Scenario& scenario) {
     return {advanced_bully_settings(scenario), roster_settings(scenario)};

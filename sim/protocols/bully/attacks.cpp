@@ -50,8 +50,11 @@ std::vector<FaultKind> bully_survives() {
   return kinds;
 }
 
-// Bully needs no majority, but those that are left must all see one another.
-bool anybody_goes_on(const Scenario& scenario, std::size_t lost) { return lost < scenario.nodes; }
+// Bully needs no majority, but those that are left must all see one another. The writes of
+// clients need a majority.
+bool anybody_goes_on(const Scenario& scenario, std::size_t lost) {
+  return scenario.workload.clients > 0 ? majority_goes_on(scenario, lost) : lost < scenario.nodes;
+}
 
 std::optional<Duration> owes_bully(const Scenario& scenario, const Harms& harms) {
   const bully::Config bully = bully_settings(scenario);
@@ -62,9 +65,12 @@ std::optional<Duration> owes_bully(const Scenario& scenario, const Harms& harms)
                      bully.heartbeat + message * 2 < bully.heartbeat_timeout;
   // The published algorithm takes silence for a crash, so it cannot cope with one-way cuts.
   if (!quick || harms.one_way) return std::nullopt;
+  const auto clients = clients_need(scenario, harms);
+  if (!clients) return std::nullopt;
   // A late copy counts as a new message, and can start an election whose messages are copied too.
   return (bully.heartbeat_timeout + bully.answer_timeout + bully.coordinator_timeout) * 2 +
-         message * 10 + harms.late + scenario.network.duplicate_by * (2 * scenario.nodes);
+         message * 10 + harms.late + scenario.network.duplicate_by * (2 * scenario.nodes) +
+         *clients;
 }
 
 }  // namespace
@@ -83,7 +89,8 @@ Attacks bully_attacks() {
           .owes = owes_bully,
           .timely_links = TimelyLinks{.longest_delay = milliseconds(80),
                                       .elected_within = seconds(3),
-                                      .observed_for = seconds(5)}};
+                                      .observed_for = seconds(5)},
+          .draws_clients = false};
 }
 
 }  // namespace lockstep::sim

@@ -1,6 +1,7 @@
 #include "sim/protocols/bully/format.hpp"
 
-#include "core/bully/messages.hpp"
+#include "sim/protocols/bully/writing_bully.hpp"
+#include "sim/protocols/election_figures.hpp"
 #include "sim/world/faults/described.hpp"
 
 namespace lockstep::sim {
@@ -36,28 +37,24 @@ bully::Config bully_settings(const Scenario& scenario) {
 }
 
 ProtocolFormat bully_format() {
-  using enum FigureKind;
   ProtocolFormat all{
       .name = "bully",
       .read_config = [](Reader& config, std::uint32_t) { (void)read_bully_config(config); },
       .read_setup = [](Reader& setup, std::uint32_t) { setup.finish(); },
-      .has_clients = false,
+      .has_clients = true,
       .has_records = false,
       .roles = {"coordinator", "follower"},
       .verbs = {"start_election"},
-      .messages = messages_of<bully::Message>(),
-      .operations = {},
+      .messages = messages_of<WritingBully::Alphabet::Message>(),
+      .operations = {"put"},
       .witnesses = with_those_of_the_world(
           {"coordinator_changed", "two_coordinators", "election_restarted"}, false),
       .other_roles = {"electing", "waiting"},
       .server_keys = {"heartbeat", "heartbeat_timeout", "answer_timeout", "coordinator_timeout"},
       .state = {{"leader", StateField::Kind::nodes}},
-      .figures = {{"elections", count, "Elections started by any node"},
-                  {"election_messages", count, "Messages sent by nodes, excluding heartbeats"},
-                  {"coordinator_changes", count, "Times that a different node became coordinator"},
-                  {"last_coordinator_ms", instant,
-                   "Time at which the last coordinator took over; no value if there was none",
-                   "last_coordinator_at_ms"}}};
+      .figures = {election_figures::elections, election_figures::messages,
+                  election_figures::changes, election_figures::last_takeover,
+                  election_figures::last_coordinator, election_figures::longest_vacancy}};
   add_rules(all, bully_rule_table());
   return all;
 }

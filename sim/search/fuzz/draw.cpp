@@ -159,7 +159,8 @@ void draw_cluster(Sketch& sketch, const Protocol& protocol, std::uint64_t seed) 
   sketch.scenario["seed"] = seed;
   stage.nodes = static_cast<std::uint32_t>(sketch.dice.weighted({0, 1, 1, 8, 2, 8, 1, 2}));
   sketch.scenario["nodes"] = stage.nodes;
-  if (format.has_clients) stage.clients = sketch.dice.between(1, 5);
+  if (format.has_clients && protocol.attacks->draws_clients)
+    stage.clients = sketch.dice.between(1, 5);
   stage.format = &format;
   stage.beat = milliseconds(300);
   stage.roles = targeted_roles(*protocol.attacks);

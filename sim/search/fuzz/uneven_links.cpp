@@ -46,7 +46,7 @@ Json draw_uneven_links(const Protocol& protocol, std::uint64_t seed) {
   const Duration fast = dice.duration(timely.longest_delay / 8, timely.longest_delay / 4);
   scenario["network"]["latency"] =
       dice.one_in(2) ? to_text(fast) : "uniform " + to_text(fast / 2) + ".." + to_text(fast);
-  if (protocol.format.has_clients) {
+  if (protocol.format.has_clients && protocol.attacks->draws_clients) {
     scenario["workload"]["clients"] = dice.between(1, 2);
     if (dice.one_in(4)) scenario["workload"]["think"] = dice.span(fast, timely.observed_for / 4);
   }

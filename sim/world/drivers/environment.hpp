@@ -443,6 +443,7 @@ class Environment final : public FaultableSimulation, public Console<typename P:
 
   [[gnu::cold]] void betray(std::uint32_t n, const std::vector<Treason>* does) override {
     step.nodes[n].adversary.reset();
+    checks.note_traitor(n, does);
     if (does != nullptr) corrupt(n);
     if (run.engine && run.engine->betray(run.id(n), does)) return;
     if (does != nullptr) step.nodes[n].adversary.emplace(run.id(n), *does);

@@ -4,6 +4,7 @@
 #include "sim/scenario/fault_estimates.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/scenario/parse_treason.hpp"
+#include "sim/scenario/traitor_count.hpp"
 #include "sim/world/faults/conditions.hpp"
 #include "sim/world/faults/injector.hpp"
 #include "sim/world/random_faults/harms.hpp"
@@ -28,9 +29,22 @@ constexpr Condition copied{
 
 using Deed = Treason::Kind;
 
+// Targets or a number. The result is empty for 0, "0 %" and "0 of all".
+std::vector<Target> read_byzantine_nodes(const Value& value, const ParseContext& context) {
+  std::vector<Target> targets;
+  if (const auto counted = read_traitor_count(value, context.nodes)) {
+    for (const NodeId node : *counted) targets.push_back({Target::Kind::node, node});
+    return targets;
+  }
+  targets = read_nodes(value, context);
+  std::erase_if(targets,
+                [](const Target& one) { return one.kind == Target::Kind::some && one.count == 0; });
+  return targets;
+}
+
 FaultAction read_traitor(const Value& value, const ParseContext& context) {
   Reader reader = value.object();
-  Traitor traitor{read_nodes(reader.need("who"), context), {}};
+  Traitor traitor{read_byzantine_nodes(reader.need("who"), context), {}};
   const Value does = reader.need("does");
   for (const Value& item : does.items())
     traitor.does.push_back(read_treason(item.object(), context));
@@ -40,11 +54,11 @@ FaultAction read_traitor(const Value& value, const ParseContext& context) {
 }
 
 FaultAction read_twins(const Value& value, const ParseContext& context) {
-  if (!value.json().is_object()) return Twins{read_nodes(value, context), {}};
+  if (!value.json().is_object()) return Twins{read_byzantine_nodes(value, context), {}};
   Reader reader = value.object();
   NoneTwice none_twice;
   const Value who = reader.need("who"), second = reader.need("second");
-  Twins twins{read_nodes(who, context), read_targets(second, context)};
+  Twins twins{read_byzantine_nodes(who, context), read_targets(second, context)};
   none_twice.add(who, twins.who);
   none_twice.add(second, twins.second);
   reader.finish();
@@ -53,6 +67,7 @@ FaultAction read_twins(const Value& value, const ParseContext& context) {
 
 // One that is silent for good still hears.
 void leave_traitor(const FaultAction& action, std::uint32_t nodes, Harms& harms) {
+  if (corrupts_nobody(action)) return;
   harms.one_way = true;
   harms.lose(reach_of(std::get<Traitor>(action).who, nodes));
 }
@@ -76,7 +91,8 @@ constinit const FaultSpec Traitor::spec{
             faults.simulation().betray(node, &std::get<Traitor>(fault.action).does);
             faults.put(node, condition::disloyal);
           }
-          faults.tell("traitor", faults.names({who[0]}) + " in an adversary's hands", who[0]);
+          if (!who[0].empty())
+            faults.tell("traitor", faults.names({who[0]}) + " in an adversary's hands", who[0]);
           return Hold{.condition = &condition::disloyal, .who = who[0]};
         },
     .end = [](FaultInjector& faults,

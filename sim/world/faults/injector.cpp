@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/text/to_text.hpp"
+#include "sim/scenario/traitor_count.hpp"
 #include "sim/world/faults/conditions.hpp"
 #include "sim/world/faults/copies.hpp"
 #include "sim/world/faults/draw.hpp"
@@ -103,7 +104,7 @@ void FaultInjector::strike(const Fault& fault, NodeId it) {
     for (const auto one : who->front()) {
       if (is_down(one) || is(one, condition::killed)) note(key_of(action), before, {{one}});
     }
-  } else {
+  } else if (!corrupts_nobody(action)) {
     note(key_of(action), before, *who);
   }
   strike_again();

@@ -52,6 +52,8 @@ struct Attacks {
   bool outlives_bad_disks = false;
   // The settings that a campaign will put into each `config`, as JSON. See FaultModel.
   std::string fixed_config = {};
+  // False if generated scenarios have no workload, although the protocol has clients.
+  bool draws_clients = true;
 };
 
 // What the protocols' estimates share.

@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "sim/scenario/formats.hpp"
 #include "sim/world/faults/conditions.hpp"
+#include "sim/world/silent_traitors.hpp"
 #include "sim/world/step/checked_step.hpp"
 #include "sim/world/step/run_state.hpp"
 #include "sim/world/verdict.hpp"
@@ -17,6 +19,12 @@ template <class P>
 class ClusterChecks {
  public:
   ClusterChecks(RunState& run, CheckedStep<P>& step) : run_(run), step_(step) {}
+
+  // `does` is null when the node is honest again.
+  [[gnu::cold]] void note_traitor(std::uint32_t n, const std::vector<Treason>* does) {
+    silent_.note(n, does);
+    run_.changed = run_.service_is_outdated = true;
+  }
 
   // Call this when RunState::changed is set. If no client waits, recovery means agreement. Once the
   // network has been quiet for `recovers_within`, the checker examines every further change.
@@ -87,7 +95,12 @@ class ClusterChecks {
 
   [[gnu::noinline]] void note_service() {
     const auto lossy = with_total_losses(run_.channels.links(), run_.channels.bursts());
-    const auto view = lossy ? step_.nodes.cluster(*lossy) : step_.cluster();
+    auto view = lossy ? step_.nodes.cluster(*lossy) : step_.cluster();
+    // Nodes that are connected but hear nothing cannot keep agreeing.
+    const bool hears_nothing = lossy && largest_group_size(view.groups) < 2 &&
+                               largest_group_size(step_.cluster().groups) > 1;
+    std::optional<Links> spoken;
+    if (!silent_.none()) leave_out_silence(view, spoken.emplace(silent_.with_cuts(*view.links)));
     ServiceState state;
     if constexpr (provides::service<P>) {
       state = step_.watch.service(view);
@@ -95,13 +108,20 @@ class ClusterChecks {
       const auto leads = [this](std::uint32_t n) { return run_.vacancies.leads(n); };
       state = service_without_quorum(view.groups, leads);
     }
-    // Nodes that are connected but hear nothing cannot keep agreeing.
-    if (lossy && largest_group_size(view.groups) < 2 &&
-        largest_group_size(step_.cluster().groups) > 1)
-      state.serves = false;
+    if (hears_nothing) state.serves = false;
     state.elections += run_.vacancies.promotions();
     run_.timeline.note(run_.now, state);
     run_.recovery.note_service(state.serves, run_.now, run_.channels.counts.last_loss);
+  }
+
+  [[gnu::cold]] void leave_out_silence(Cluster<typename P::Machine>& view, const Links& links) {
+    EndpointSet speaking;
+    for (std::uint32_t n = 0; n < view.machines.size(); ++n) {
+      if (silent_.sends_nothing(n)) view.machines[n] = nullptr;
+      if (view.machines[n] != nullptr) speaking.push_back(n);
+    }
+    view.groups = links.groups_of(speaking);
+    view.links = &links;
   }
 
   [[gnu::cold]] void add_signs(PremiseSigns& signs) {
@@ -159,6 +179,7 @@ class ClusterChecks {
 
   RunState& run_;
   CheckedStep<P>& step_;
+  SilentTraitors silent_{run_.endpoints.nodes};
   bool reported_election_ = false;
   std::uint64_t service_changes_ = 0;
   std::optional<Instant> quiet_at_;  // the first change in the quiet period

@@ -31,12 +31,6 @@ std::string vitals_body(Ratio cpu, Ratio memory) {
                      share(memory));
 }
 
-fencing::Token token_in(const nlohmann::json& object) {
-  const auto found = object.find("token");
-  if (found == object.end() || !found->is_object()) return {};
-  return {Epoch(number_in(*found, "epoch")), number_in(*found, "number")};
-}
-
 std::vector<Obstacle> obstacles_in(const sim::Scenario& scenario) {
   std::vector<Obstacle> found =
       verbs_beyond(scenario, {"start_election", "hand_over", "act", "vote_twice", "hospital"});
@@ -51,7 +45,8 @@ std::vector<Obstacle> obstacles_in(const sim::Scenario& scenario) {
 }  // namespace
 
 AdvancedBullyProtocol::AdvancedBullyProtocol(const sim::Scenario& scenario)
-    : obstacles_(obstacles_in(scenario)),
+    : scenario_(scenario),
+      obstacles_(obstacles_in(scenario)),
       config_(sim::advanced_bully_settings(scenario)),
       everybody_(sim::electorate(sim::promised_table(scenario), {})),
       certified_(config_.mode == quorum::Mode::byzantine || config_.mode == quorum::Mode::majority),
@@ -130,6 +125,10 @@ NodeEvent AdvancedBullyProtocol::read_event(const nlohmann::json& event) const {
        {"by", "winner", "after", "node", "leader", "culprit", "candidate", "holder"})
     read.about = std::max(read.about, number_in(*fields, name));
   return read;
+}
+
+std::unique_ptr<Client> AdvancedBullyProtocol::client(const ClientSetting& setting) {
+  return std::make_unique<GuardedClient>(scenario_, setting, tokens_);
 }
 
 bool AdvancedBullyProtocol::order(NodeProcess& node, const std::string& verb) {
@@ -253,6 +252,7 @@ Conclusion AdvancedBullyProtocol::conclude(const std::vector<sim::TracedFault>& 
   if (tokens_.any()) found.witnesses.insert("action_taken");
   found.figures.emplace_back("longest_vacancy_ms", std::nan(""));  // see complete_figures()
   found.figures.emplace_back("actions_answered", static_cast<double>(tokens_.answers()));
+  for (const std::string& name : unmeasured()) found.figures.emplace_back(name, std::nan(""));
   for (const auto& more : {violations_, trails_.violations(), tokens_.violations()})
     found.violations.insert(found.violations.end(), more.begin(), more.end());
   return found;

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "core/advanced_bully/config.hpp"
+#include "node/harness/protocols/advanced_bully/client.hpp"
 #include "node/harness/protocols/advanced_bully/elections.hpp"
 #include "node/harness/protocols/advanced_bully/tokens.hpp"
 #include "node/harness/protocols/advanced_bully/trails.hpp"
@@ -16,6 +17,7 @@ namespace lockstep::processes {
 
 class AdvancedBullyProtocol final : public Protocol {
  public:
+  // The scenario must outlive this object.
   explicit AdvancedBullyProtocol(const sim::Scenario& scenario);
 
   [[nodiscard]] Settings settings() const override;
@@ -23,6 +25,7 @@ class AdvancedBullyProtocol final : public Protocol {
   [[nodiscard]] std::vector<Obstacle> obstacles() const override { return obstacles_; }
   [[nodiscard]] const Names& rules() const override;
   [[nodiscard]] const Names& unknowable() const override;
+  [[nodiscard]] Names unmeasured() const override { return {"election_messages"}; }
   [[nodiscard]] std::vector<std::string> differences() const override {
     return {"vitals: nodes report 10 % CPU and 30 % memory until the scenario sets other values"};
   }
@@ -41,6 +44,7 @@ class AdvancedBullyProtocol final : public Protocol {
   // What its resource keeps, where anybody acts.
   void ask_more(NodeProcess& node) override;
 
+  [[nodiscard]] std::unique_ptr<Client> client(const ClientSetting& setting) override;
   [[nodiscard]] bool order(NodeProcess& node, const std::string& verb) override;
   [[nodiscard]] bool measure(NodeProcess& node, const sim::Measure& found) override;
 
@@ -75,6 +79,7 @@ class AdvancedBullyProtocol final : public Protocol {
   };
   void act(NodeProcess& node);
 
+  const sim::Scenario& scenario_;
   const std::vector<Obstacle> obstacles_;
   const advanced_bully::Config config_;
   const sim::Electorate everybody_;

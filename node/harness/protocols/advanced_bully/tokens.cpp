@@ -5,6 +5,7 @@
 #include <charconv>
 
 #include "core/text/to_text.hpp"
+#include "node/harness/json_parts.hpp"
 
 namespace lockstep::processes {
 namespace {
@@ -42,6 +43,12 @@ void Tokens::answered(Instant asked, Instant now, fencing::Token token) {
     break;
   }
   answers_.push_back({now, token});
+}
+
+fencing::Token token_in(const nlohmann::json& object) {
+  const auto found = object.find("token");
+  if (found == object.end() || !found->is_object()) return {};
+  return {Epoch(number_in(*found, "epoch")), number_in(*found, "number")};
 }
 
 std::optional<fencing::Token> token_of(std::string_view header) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -39,6 +40,8 @@ class Tokens {
   std::vector<sim::Violation> violations_;
 };
 
+// The member "token" of a node's answer; no token if there is none.
+[[nodiscard]] fencing::Token token_in(const nlohmann::json& object);
 // "3.17"; nothing for another text.
 [[nodiscard]] std::optional<fencing::Token> token_of(std::string_view header);
 
