@@ -447,7 +447,8 @@ lockstep_test(node.enrolment default PACKAGES disks RUN deploy/enrolment_test.py
 lockstep_test(node.playbook.installed default PACKAGES ansible RUN deploy/playbook_test.py installed)
 lockstep_test(node.playbook.newest full RUN deploy/playbook_test.py newest)
 store_test(clients.python default clients/python_test.py)
-foreach(script api imports occurrences upkeep)
+simulator_test(agenda.simulated default agenda/simulated_test.py)
+foreach(script api imports occurrences sharding upkeep)
   cluster_test(agenda.${script} default agenda/${script}_test.py PACKAGES agenda TIMEOUT 600)
 endforeach()
 # khal notices a change by the modification time of a folder.

@@ -3,16 +3,46 @@
 #include <utility>
 
 #include "core/base/overloaded.hpp"
+#include "core/groups/patch.hpp"
+#include "core/wire/codec.hpp"
 
 namespace lockstep::groups {
+namespace {
 
-std::optional<LoggedCall> decode_entry(std::string_view command) {
+bool is_worth_packing(const Call& call) {
+  if (const auto* request = std::get_if<kv::ClientRequest>(&call))
+    return is_procedure(request->operation);
+  return std::holds_alternative<Prepare>(call) || std::holds_alternative<Decide>(call) ||
+         std::holds_alternative<Commit>(call);
+}
+
+std::optional<LoggedCall> decode_unpacked(std::string_view command) {
   std::optional<LoggedCall> entry(std::in_place);
   wire::Reader reader(command);
   reader.get(entry->call);
   if (!reader.complete()) reader.get(entry->floor);
   if (!reader.complete()) entry.reset();
   return entry;
+}
+
+}  // namespace
+
+std::optional<LoggedCall> decode_entry(std::string_view command) {
+  if (!command.starts_with(char{PackedEntry::marker})) return decode_unpacked(command);
+  const auto patch = wire::decode<std::string>(command.substr(1));
+  const auto unpacked = patch ? apply_patch({}, *patch) : std::nullopt;
+  return unpacked ? decode_unpacked(*unpacked) : std::nullopt;
+}
+
+std::optional<PackedEntry> pack_entry(const Call& call, kv::Revision floor) {
+  constexpr std::size_t longest_header = 4;  // the marker and the size of the patch
+  if (!is_worth_packing(call)) return std::nullopt;
+  std::string bytes;
+  wire::encode(call, bytes);
+  if (floor != kv::Revision{}) wire::encode(floor, bytes);
+  auto patch = make_patch({}, bytes);
+  if (!patch || patch->size() + longest_header >= bytes.size()) return std::nullopt;
+  return PackedEntry{*std::move(patch)};
 }
 
 Destination destination_of(const Call& call) {

@@ -66,7 +66,23 @@ struct LoggedCall {
   Call call;
   kv::Revision floor;
 };
+// Reads a PackedEntry too.
 [[nodiscard]] std::optional<LoggedCall> decode_entry(std::string_view command);
+
+// A compressed LoggedCall, which needs raft::packed_entries_level.
+struct PackedEntry {
+  static constexpr std::uint8_t marker = 127;  // stands where a Call has its alternative
+  std::string patch;                           // with an empty base (patch.hpp)
+  static constexpr std::string_view name = "packed_entry";
+  static constexpr void fields(const PackedEntry& self, auto&& visit) {
+    visit("marker", marker);
+    visit("patch", self.patch);
+  }
+};
+static_assert(std::variant_size_v<Call> < PackedEntry::marker);
+// Packs procedures and the steps of two-phase commit, whose keys have much in common. Returns
+// nothing for other calls, and if no bytes would be saved.
+[[nodiscard]] std::optional<PackedEntry> pack_entry(const Call& call, kv::Revision floor);
 
 // The key whose owner a call is for, or else the group. A call without any key names the map group.
 using Destination = std::variant<std::string, GroupId>;

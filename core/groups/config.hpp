@@ -33,8 +33,13 @@ struct Config {
   bool spreads_leaders = true;                  // a leader hands over to its group's first member
   std::uint32_t level = raft::revisions_level;  // of the cluster, until a ClusterLevel raises it
   Duration backup_timeout = seconds(12);        // after which a scan that nobody reads is dropped
+  // Packs entries below raft::packed_entries_level too. Only for nodes that all run this version.
+  bool always_packs = false;
   friend bool operator==(const Config&, const Config&) = default;
 
+  [[nodiscard]] bool packs_entries() const {
+    return always_packs || level >= raft::packed_entries_level;
+  }
   // `bytes` count where a large value has made it more than piece_bytes.
   [[nodiscard]] Duration time_for_piece(std::uint64_t bytes = 0) const {
     if (move_bytes_per_s == 0) return {};

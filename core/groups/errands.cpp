@@ -42,8 +42,8 @@ std::vector<Duty> duties_of(GroupId group, const State& state, kv::Revision old_
   return duties;
 }
 
-Errand::Errand(Duty duty, const State& state, std::uint32_t level, NodeId self)
-    : duty_(std::move(duty)), level_(level) {
+Errand::Errand(Duty duty, const State& state, std::uint32_t level, NodeId self, bool uses_patches)
+    : duty_(std::move(duty)), level_(level), uses_patches_(uses_patches) {
   using enum Duty::Kind;
   const Tables& tables = state.shards().tables();
   const MapNumber number(duty_.number);
@@ -259,6 +259,11 @@ std::optional<Call> Errand::unlock(const std::optional<Outcome>& outcome) {
 }
 
 std::optional<Call> Errand::conclude() {
+  if (uses_patches_ && is_procedure(transaction_.request.operation)) {
+    Decide decision = decide(duty_.transaction, std::move(transaction_.request), locked_);
+    use_patches(decision, locked_);
+    return last(std::move(decision));
+  }
   return last(decide(duty_.transaction, std::move(transaction_.request), std::move(locked_),
                      level_ >= one_store_level));
 }

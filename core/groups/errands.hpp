@@ -51,7 +51,9 @@ inline constexpr std::uint32_t timeouts_before_cancel = 50;
 class Errand {
  public:
   // REQUIRES: a duty of that state, to touch the group, or to divide a shard of its map.
-  Errand(Duty duty, const State& state, std::uint32_t level = 0, NodeId self = nobody);
+  // With `uses_patches`, a procedure's decision holds patches instead of whole values.
+  Errand(Duty duty, const State& state, std::uint32_t level = 0, NodeId self = nobody,
+         bool uses_patches = false);
 
   [[nodiscard]] const Duty& duty() const { return duty_; }
   [[nodiscard]] Call first() const;
@@ -105,6 +107,8 @@ class Errand {
   std::optional<LockedKey> fence_key_;  // is checked without being locked
   std::uint32_t lock_checks_ = 0;
   bool gives_way_ = false;  // to a transaction that may write that key
+
+  bool uses_patches_;
 };
 
 }  // namespace lockstep::groups

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/groups/patch.hpp"
+
 namespace lockstep::groups {
 
 void MergedStore::add(GroupId group, const Tables& tables) {
@@ -58,10 +60,14 @@ void MergedStore::filter(GroupId group, std::vector<kv::Saved>& part) {
     } else if (const auto* row = std::get_if<kv::SavedValue>(&saved);
                row != nullptr && is_own(row->key)) {
       const auto write = writes_.find(row->key);
-      if (write == writes_.end())
+      if (write == writes_.end()) {
         part.push_back(std::move(saved));
-      else if (Intent& append = write->second; !append.writes && append.value)
-        append.value->insert(0, row->value);
+      } else if (Intent& intent = write->second; intent.appends()) {
+        intent.value->insert(0, row->value);
+      } else if (std::exchange(intent.is_patch, false)) {
+        // As in a commit, a patch that does not fit leaves the value as it is.
+        intent.value = apply_patch(row->value, intent.value.value_or("")).value_or(row->value);
+      }
     }
   }
 }
@@ -70,7 +76,8 @@ std::vector<kv::Saved> MergedStore::next_write() {
   std::vector<kv::Saved> part;
   while (part.empty() && !writes_.empty()) {
     Intent write = std::move(writes_.extract(writes_.begin()).mapped());
-    if (!write.value) continue;
+    // A patch is left only if its key was lost, in a partly dropped copy of a shard.
+    if (!write.value || write.is_patch) continue;
     if (write.lease != kv::LeaseId{}) part.emplace_back(kv::SavedLease{write.lease, {}});
     part.emplace_back(kv::SavedValue{write.key, *std::move(write.value)});
     part.emplace_back(kv::SavedStamp{write.key, {write.revision, write.lease, write.charge.owner}});

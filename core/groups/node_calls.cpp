@@ -1,5 +1,6 @@
 // Node: the calls that it makes of groups, as a coordinator for clients and on errands of its own.
 #include <algorithm>
+#include <functional>
 
 #include "core/base/overloaded.hpp"
 #include "core/groups/node.hpp"
@@ -27,14 +28,19 @@ Reply reply_of(Outcome outcome) {
 }
 
 // A group carries out the intents that it serves, but would write all that it is given to its log.
-Call for_one_group(Call call, const Router& router) {
-  if (auto* const commit = std::get_if<Commit>(&call)) {
-    std::vector<Intent>& all = commit->intents;
-    const auto is_elsewhere = [&](const Intent& one) {
-      return router.owner_of(one.key).group != router.owner_of(all.front().key).group;
+// The same holds for the keys of a Prepare, which stay whole below level 7 so that recorded runs
+// can be repeated.
+Call for_one_group(Call call, const Router& router, const Config& config) {
+  const auto shorten = [&](auto& all, const auto& key_of) {
+    const auto is_elsewhere = [&](const auto& one) {
+      return router.owner_of(key_of(one)).group != router.owner_of(key_of(all.front())).group;
     };
     all.erase(std::find_if(all.begin(), all.end(), is_elsewhere), all.end());
-  }
+  };
+  if (auto* const commit = std::get_if<Commit>(&call))
+    shorten(commit->intents, std::mem_fn(&Intent::key));
+  if (auto* const prepare = std::get_if<Prepare>(&call); prepare && config.packs_entries())
+    shorten(prepare->keys, std::identity());
   return call;
 }
 
@@ -140,8 +146,8 @@ void Node::ended(Turn& turn, Ticket ticket, std::optional<Outcome> outcome) {
       hosted_.at(duty.group).replica.withhold_large_result(*decision);
     const Duration rest =
         errand.mapped().pace(turn.now, *call, config_, turn.now < has_clients_until_);
-    errand.key() =
-        router_.call(turn.now, for_one_group(*std::move(call), router_), turn.routed, rest);
+    errand.key() = router_.call(turn.now, for_one_group(*std::move(call), router_, config_),
+                                turn.routed, rest);
     errands_.insert(std::move(errand));
   } else if (const auto group = admission_.group_of(ticket)) {
     Admission::Context context = admission_context(turn, hosted_.at(*group).replica);
@@ -161,8 +167,10 @@ void Node::begin_errands(Turn& turn, GroupId group) {
 
 void Node::begin_errand(Turn& turn, const Duty& duty) {
   if (!duties_.insert(duty).second) return;
-  Errand errand(duty, hosted_.at(duty.group).replica.state(), level(), self_);
-  const Ticket ticket = router_.call(turn.now, for_one_group(errand.first(), router_), turn.routed);
+  Errand errand(duty, hosted_.at(duty.group).replica.state(), level(), self_,
+                config_.packs_entries());
+  const Ticket ticket =
+      router_.call(turn.now, for_one_group(errand.first(), router_, config_), turn.routed);
   errands_.emplace(ticket, std::move(errand));
 }
 

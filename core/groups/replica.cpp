@@ -48,7 +48,13 @@ Replica::Replica(GroupId group, raft::Member self, const Config& config, std::ui
       piece_bytes_(config.piece_bytes),
       watch_bytes_(config.watch_bytes),
       is_paced_(config.move_bytes_per_s != 0),
-      level_(config.level) {}
+      level_(config.level),
+      packs_entries_(config.packs_entries()) {}
+
+void Replica::reach(std::uint32_t level) {
+  level_ = level;
+  packs_entries_ = packs_entries_ || level >= raft::packed_entries_level;
+}
 
 void Replica::start(Instant now, const std::vector<raft::Record>& records, Out& out) {
   raft_.start(now, records, out.raft);
@@ -147,12 +153,18 @@ void Replica::write(Instant now, Asker asker, const Call& call, kv::Revision flo
   // Admission finds a decision's limits in the state, so the state must be current.
   if (std::holds_alternative<Decide>(call) && !knows_all_committed())
     return answer(asker, Later{Delay::locked}, out);
-  const std::pair<const Call&, kv::Revision> logged(call, floor);
-  const auto index =
-      floor == kv::Revision{} ? propose(now, call, out.raft) : propose(now, logged, out.raft);
+  const auto index = propose_call(now, call, floor, out);
   if (!index) return answer(asker, Later{Delay::busy}, out);
   wait_for(*index, asker);
   proposed_.insert(asker);
+}
+
+std::optional<raft::LogIndex> Replica::propose_call(Instant now, const Call& call,
+                                                    kv::Revision floor, Out& out) {
+  if (const auto packed = packs_entries_ ? pack_entry(call, floor) : std::nullopt)
+    return propose(now, *packed, out.raft);
+  const std::pair<const Call&, kv::Revision> logged(call, floor);
+  return floor == kv::Revision{} ? propose(now, call, out.raft) : propose(now, logged, out.raft);
 }
 
 void Replica::answer(Asker asker, Outcome outcome, Out& out) {

@@ -40,7 +40,7 @@ class Replica : public raft::ReplicatedStateMachine<State, Asker, std::pair<Aske
   void disk_filled(Instant now, bool full, Out& out);
   // A write gets a revision above `floor`.
   void ask(Instant now, Asker asker, const Call& call, Out& out, kv::Revision floor = {});
-  void reach(std::uint32_t level) { level_ = level; }  // the cluster's feature level
+  void reach(std::uint32_t level);  // the cluster's feature level
   void trim_feed(std::uint64_t bytes) { state_.trim_feed(bytes); }
   [[nodiscard]] Outcome answer_cut(Instant now, const Config& config, const CutCall& call);
   void expire_cut(Instant now) { state_.expire_cut(now); }
@@ -63,6 +63,8 @@ class Replica : public raft::ReplicatedStateMachine<State, Asker, std::pair<Aske
  private:
   [[nodiscard]] Outcome look(const Call& call) const;
   void write(Instant now, Asker asker, const Call& call, kv::Revision floor, Out& out);
+  [[nodiscard]] std::optional<raft::LogIndex> propose_call(Instant now, const Call& call,
+                                                           kv::Revision floor, Out& out);
   void answer(Asker asker, Outcome outcome, Out& out);
   void finish(Instant now, Out& out);
   void apply(Out& out);
@@ -82,6 +84,7 @@ class Replica : public raft::ReplicatedStateMachine<State, Asker, std::pair<Aske
   std::map<TransactionId, kv::Result> withheld_;       // for those clients
 
   std::uint64_t operations_ = 0;
+  bool packs_entries_;
 };
 
 }  // namespace lockstep::groups

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/groups/patch.hpp"
 #include "core/groups/shards.hpp"
 
 namespace lockstep::groups {
@@ -98,6 +99,10 @@ Outcome Shards::perform(const Commit& asked, Feed& feed) {
       row.value->insert(0, store_.item(intent.key).value);
       write(std::move(row));
       feed.add({intent.revision, kv::Happened::append, intent.key, *intent.value});
+    } else if (intent.is_patch) {
+      // A locked value cannot change, so a patch fits unless the group's logs have diverged.
+      row.value = apply_patch(store_.item(intent.key).value, intent.value.value_or(""));
+      if (row.value) write(std::move(row), &feed);
     } else if (intent.writes) {
       write(std::move(row), &feed);
     }

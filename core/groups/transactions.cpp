@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/groups/patch.hpp"
 #include "core/groups/procedures.hpp"
 
 namespace lockstep::groups {
@@ -97,6 +98,11 @@ const std::string* fence_only_key_of(const kv::Operation& operation) {
   return is_named ? nullptr : &wish->fence->issuer;
 }
 
+bool is_procedure(const kv::Operation& operation) {
+  const auto* const asked = std::get_if<kv::Authorized>(&operation);
+  return asked != nullptr && std::holds_alternative<kv::Procedure>(asked->action);
+}
+
 bool may_write(const kv::Operation& operation, const std::string& key) {
   const kv::Transaction* const wish = transaction_in(operation);
   const auto writes = [&](const kv::Step& one) {
@@ -188,6 +194,19 @@ Decide decide(const TransactionId& id, kv::ClientRequest request, std::vector<Lo
   // The decision is one entry, and holds all values that are read or written.
   if (bytes > kv::largest_value) refuse(decision, kv::Why::too_large);
   return decision;
+}
+
+void use_patches(Decide& decision, const std::vector<LockedKey>& locked) {
+  constexpr std::size_t bytes_of_flag = 11;  // with its escape value
+  for (std::size_t place = 0; place < decision.intents.size(); ++place) {
+    Intent& intent = decision.intents[place];
+    const std::string& old = locked.at(place).item.value;
+    if (!intent.writes || !intent.value || old.empty()) continue;
+    auto patch = make_patch(old, *intent.value);
+    if (!patch || patch->size() + bytes_of_flag >= intent.value->size()) continue;
+    intent.value = std::move(patch);
+    intent.is_patch = true;
+  }
 }
 
 void refuse(Decide& decision, kv::Why why) {

@@ -70,10 +70,13 @@ struct Intent {
   kv::Revision revision = {};             // of the transaction: above all its tickets
   kv::LeaseId lease = {};
   Charge charge = {};
+  // The value is a patch of the key's value under the lock (patch.hpp). This needs
+  // raft::packed_entries_level.
+  bool is_patch = false;
   static constexpr std::string_view name = "intent";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("key", self.key);
-    visit("ticket", self.ticket);
+    kv::visit_extended(visit, "ticket", self.ticket, "is_patch", self.is_patch);
     visit("writes", self.writes);
     visit("value", self.value);
     visit("revision", self.revision);
@@ -177,6 +180,7 @@ struct AskWrites {
 };
 // The key of the lock that fences the operation, unless a condition or step names it too, or null.
 [[nodiscard]] const std::string* fence_only_key_of(const kv::Operation& operation);
+[[nodiscard]] bool is_procedure(const kv::Operation& operation);
 // REQUIRES: the key is one of the operation's.
 [[nodiscard]] bool may_write(const kv::Operation& operation, const std::string& key);
 
@@ -258,6 +262,9 @@ void write_unjudged(kv::Store& store, kv::Revision revision, kv::Step step, kv::
 // Unless `keeps_appends` is set, an append becomes a write of the whole value, for older members.
 [[nodiscard]] Decide decide(const TransactionId& id, kv::ClientRequest request,
                             std::vector<LockedKey> locked, bool keeps_appends = false);
+// Replaces the decision's values by patches where that saves bytes. REQUIRES: `locked` has the key
+// of each intent, in the same order.
+void use_patches(Decide& decision, const std::vector<LockedKey>& locked);
 // Turns the decision into one that writes nothing.
 void refuse(Decide& decision, kv::Why why);
 

@@ -48,8 +48,13 @@ const ReplicaBase& base_of(const kv::Replica& replica) { return replica; }
 struct CheckpointAccess {
   LOCKSTEP_STRUCT(journal::StoreSetup, folder, config)
   LOCKSTEP_STRUCT(journal::GroupsSetup, config, seed)
-  LOCKSTEP_STRUCT(groups::Config, consensus, map_members, nodes, limits, watch_bytes, holds_groups,
-                  piece_bytes, move_bytes_per_s, spreads_leaders, level, backup_timeout)
+  // Only simulations set `always_packs`, so journals leave it out.
+  static auto members_of(Is<groups::Config> auto& x) {
+    auto& [consensus, map_members, nodes, limits, watch_bytes, holds_groups, piece_bytes,
+           move_bytes_per_s, spreads_leaders, level, backup_timeout, always_packs] = x;
+    return std::tie(consensus, map_members, nodes, limits, watch_bytes, holds_groups, piece_bytes,
+                    move_bytes_per_s, spreads_leaders, level, backup_timeout);
+  }
   LOCKSTEP_STRUCT(groups::SessionLimits, sessions, answer_bytes)
   LOCKSTEP_CLASS(Random, x.state_)
   LOCKSTEP_STRUCT(raft::Config, timeout_low, timeout_high, heartbeat, pre_vote, sticky,

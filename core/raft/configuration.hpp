@@ -35,7 +35,9 @@ inline constexpr std::uint32_t occurrences_level = 5;  // extended commands of t
 // Level 6 adds the desired number of replicas, and the commands that a member of level 5 would
 // apply differently.
 inline constexpr std::uint32_t redundancy_level = 6;
-inline constexpr std::uint32_t newest_level = redundancy_level;
+// Level 7 adds packed entries and patches to the transactions of groups (core/groups/calls.hpp).
+inline constexpr std::uint32_t packed_entries_level = 7;
+inline constexpr std::uint32_t newest_level = packed_entries_level;
 
 // Where a member is reached, in words of those who send the messages; Raft reads none of them.
 struct Contact {

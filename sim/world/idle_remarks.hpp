@@ -30,5 +30,7 @@ inline constexpr RemarkKind unused_flag{"unused_flag", Severity::note};
 // This is only a note, because a correct check may forbid the notice.
 inline constexpr RemarkKind notice_never_emitted{"notice_never_emitted", Severity::note};
 inline constexpr RemarkKind incomplete_window{"incomplete_window"};
+// The subject lists the Raft groups.
+inline constexpr RemarkKind idle_group{"idle_group"};
 
 }  // namespace lockstep::sim

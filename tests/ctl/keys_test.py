@@ -208,7 +208,7 @@ def main() -> int:
             lock_at_a_terminal(ctl)
             return int(verdict())
         lists(ctl, cluster)
-        expect(ctl("upgrade"), 0, "a cluster of this version", "level 6: nothing to finish\n")
+        expect(ctl("upgrade"), 0, "a cluster of this version", "level 7: nothing to finish\n")
         expect(ctl("tokens", "--token", TOKEN), 0, "is open", "none: the cluster is open to anyone who can reach it\n")
         example(build, cluster)
         locks(ctl, cluster)

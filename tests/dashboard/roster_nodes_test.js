@@ -13,7 +13,7 @@ run(async (browser) => {
   process.on('exit', () => nodes.stop());
   await nodes.start();
   const page = await openPage(browser, nodes.address(await nodes.leader() % 3 + 1) + '#/store');
-  const settled = () => document.getElementById('roster-source').textContent.includes('level 6') && document.getElementById('roster-headline').dataset.tone === 'good';
+  const settled = () => document.getElementById('roster-source').textContent.includes('level 7') && document.getElementById('roster-headline').dataset.tone === 'good';
   await becomes(page, 'the log names the members', settled);
   await becomes(page, 'the redundancy shows', () => document.getElementById('roster-health').textContent === 'Healthy: 1 more member may fail.');
   const [peer, api] = (await freePorts(2, nodes.host)).map((port) => `${nodes.host}:${port}`);

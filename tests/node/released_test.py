@@ -107,7 +107,7 @@ def check_upgrade(cluster, ctl):
 
     def level():
         return {cluster.get(n, "/v1/members").json().get("level") for n in MEMBERS}
-    check(until(lambda: level() == {6}), "all members are at the new level", level())
+    check(until(lambda: level() == {7}), "all members are at the new level", level())
     # A follower shows the level before it learns that the level is committed, and redirects until then.
     check(until(lambda: all(cluster.get(n, "/v1/kv?follower").status == 200 for n in MEMBERS)), "every member lists")
     lists = [cluster.get(n, "/v1/kv?follower&limit=10000").json().get("keys", []) for n in MEMBERS]

@@ -85,7 +85,7 @@ def check_five_members(build, released):
 
 
 def check_same_level(build, released):
-    """Without a new level there is nothing to finish, and a member can return to the released program."""
+    """Until the upgrade is finished, a member can return to the released program."""
     with started(released, released, "--groups.shards", "=a,m=b", "--raft.snapshot_bytes", "20000") as (cluster, old), \
             Appends(list(cluster.api.values())) as load:
         ctl, place = new_ctl(build, cluster), cluster.api[1]

@@ -22,6 +22,7 @@ from support import ROOT, Checks, in_parallel, program_from_arguments  # noqa: E
 
 PYTHON = "/usr/bin/python3"
 SMALLER = {"five_sites": ["--set", "duration=2 s", "--set", "sweep.repeat=1"],
+           "calendar": ["--set", "sweep.repeat=1"],
            "chord": ["--set", "sweep.nodes=[64]", "--set", "sweep.repeat=1", "--set", "config.lookups=512",
                      "--set", "config.stabilize_every=30 s"],
            "message_log": ["--on", "simulator", "--set", 'sweep={"workload.rate": ["10 /s", "30 /s"]}'],

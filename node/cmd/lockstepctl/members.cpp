@@ -160,6 +160,8 @@ std::string brought_between(std::uint32_t level, std::uint32_t newest) {
     gains.emplace_back("supports the calendar's per-occurrence changes, mail addresses and quotas");
   if (level < raft::redundancy_level && newest >= raft::redundancy_level)
     gains.emplace_back("maintains the desired number of replicas when it is sharded");
+  if (level < raft::packed_entries_level && newest >= raft::packed_entries_level)
+    gains.emplace_back("writes fewer bytes for the calendar and for transactions across groups");
   if (newest > raft::newest_level)
     gains.emplace_back("gains features that this lockstepctl does not know");
   return fmt::format("the store {}", fmt::join(gains, " and "));

@@ -207,7 +207,7 @@ Remarks remarks_for_user(const CampaignPlan& plan, const CampaignResult& result)
   Json kept = Json::array();
   for (const Json& remark : remarks_of(plan, result).json()) {
     const auto kind = remark.at("kind").get<std::string>();
-    if (concerns_idle_fault(kind)) continue;
+    if (concerns_idle_fault(kind) || kind == idle_group.name) continue;
     // It is normal that a notice is missing from some of the generated runs.
     if (kind == notice_never_emitted.name && remark.at("runs").get<std::uint64_t>() < result.runs)
       continue;

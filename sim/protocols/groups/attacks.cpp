@@ -94,7 +94,7 @@ void draw_settings(Sketch& sketch) {
   stage.disks_are_named = dice.one_in(2);
   stage.always_told = nullptr;
   Json& config = sketch.scenario["config"] = {{"raft", raft}, {"level", groups::one_store_level}};
-  if (!dice.one_in(4)) config["level"] = raft::redundancy_level;
+  if (!dice.one_in(4)) config["level"] = raft::newest_level;
   const std::uint32_t alone = stage.nodes > 3 && dice.one_in(3) ? 1 : 0;
   if (alone > 0) config["coordinators"] = alone;
   if (dice.one_in(4)) config["replicas"] = dice.between(1, stage.nodes - alone);

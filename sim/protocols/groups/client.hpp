@@ -25,8 +25,8 @@ class Client {
   };
   using Out = Effects<Alphabet>;
 
-  Client(kv::Client caller, std::uint32_t keys, std::uint32_t rooms)
-      : caller_(std::move(caller)), keys_(keys), meetings_(keys, rooms) {}
+  Client(kv::Client caller, std::uint32_t keys, std::uint32_t rooms, Teams teams = {})
+      : caller_(std::move(caller)), keys_(keys), meetings_(keys, rooms, teams) {}
 
   void step(Instant now, const Event<Alphabet>& event, Out& out);
 

@@ -91,7 +91,14 @@ ProtocolFormat format() {
            {"aborts", count, "Cross-group transactions that were aborted; their clients retry"},
            {"most_groups_led", count,
             "Largest number of groups led by one node at the end of the run"},
-           {"parcels", count, "Message batches that nodes sent each other for their groups"}}};
+           {"parcels", count, "Message batches that nodes sent each other for their groups"},
+           {"logged_bytes", bytes,
+            "Size of the commands that the groups committed, each counted once"},
+           {"meetings_booked", count, "Meetings that got their rooms"},
+           {"meetings_refused", count, "Meetings that were refused, because a room was taken"},
+           {"booked_per_s", rate,
+            "Meetings booked per second of the measured window, or else since the load began"},
+           {"refused_per_s", rate, "Meetings refused per second of the same time"}}};
   add_rules(all, rules_of_raft());
   add_rules(all, rule_table());
   return all;

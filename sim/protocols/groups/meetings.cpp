@@ -12,10 +12,23 @@ namespace {
 
 constexpr agenda::Moment first_hour = agenda::day_of({2030, 1, 7}) * agenda::one_day;
 constexpr std::uint64_t wishes_a_room = 3;  // for each hour
+constexpr std::uint32_t days_of_series = 3;
 
 // All over the alphabet, by which calendars are spread.
 std::string name_for(const char* kind, std::uint64_t number) {
   return static_cast<char>('a' + number * 7 % 26) + (kind + std::to_string(number));
+}
+
+// What the names in a meeting begin with. Both are empty without teams.
+struct Prefixes {
+  std::string of_host, of_guests;
+};
+
+Prefixes choose_teams(const Teams& teams, Random& random) {
+  if (teams.count == 0) return {};
+  const std::uint64_t host = random.below(teams.count);
+  const std::uint64_t offset = random.chance(teams.across) ? 1 + random.below(teams.count - 1) : 0;
+  return {team_prefix(host), team_prefix((host + offset) % teams.count)};
 }
 
 bool is_drawn(const std::string& key) {
@@ -25,7 +38,7 @@ bool is_drawn(const std::string& key) {
 // Three days: the second differs in its title, room and guests, and the first may be cancelled.
 void make_series(agenda::Save& save, Random& random, std::string room, const std::string& visitor) {
   agenda::Plan& plan = save.plan;
-  plan.rule = agenda::Rule{.frequency = agenda::Frequency::daily, .count = 3};
+  plan.rule = agenda::Rule{.frequency = agenda::Frequency::daily, .count = days_of_series};
   plan.wording.title = "title of the series";
   if (random.below(2) == 0) plan.room.clear();
   const agenda::Day day = plan.start.day() + 1;
@@ -60,21 +73,27 @@ Meetings::Call Meetings::begin(const store::Wish& wish) {
   save.plan.length = 3600;
   save.plan.room = name_for("-room", 0);
   std::uint32_t hour = 0;
+  const Prefixes team = choose_teams(teams_, random);
+  const auto some_guest = [&] { return team.of_guests + name_for("", random.below(people_)); };
+  const auto some_room = [&] { return team.of_host + name_for("-room", random.below(rooms_)); };
   if (is_drawn(wish.key)) {
-    organizer = name_for("", random.below(people_));
-    save.people = {name_for("", random.below(people_)), name_for("", random.below(people_))};
+    organizer = team.of_host + name_for("", random.below(people_));
+    save.people = {some_guest(), some_guest()};
     save.people.erase(std::unique(save.people.begin(), save.people.end()), save.people.end());
     std::erase(save.people, organizer);
-    save.plan.room = name_for("-room", random.below(rooms_));
-    hour = static_cast<std::uint32_t>(wish.id / (wishes_a_room * rooms_));
+    save.plan.room = some_room();
+    const std::uint64_t all_rooms = std::uint64_t{rooms_} * std::max(teams_.count, 1U);
+    hour = static_cast<std::uint32_t>(wish.id / (wishes_a_room * all_rooms));
+    // Earlier series would fill the next days, and a fast cluster would refuse a larger share.
+    if (teams_.count > 0) hour += hour / 24 * 24 * (days_of_series - 1);
   } else {
     std::from_chars(wish.value.data(), wish.value.data() + wish.value.size(), hour);
   }
   save.id = agenda::event_id(organizer, std::to_string(wish.id));
   save.plan.start = {first_hour + hour * save.plan.length};
   if (is_drawn(wish.key) && random.below(2) == 0) {
-    std::string room = name_for("-room", random.below(rooms_));
-    make_series(save, random, std::move(room), name_for("", random.below(people_)));
+    std::string room = some_room();
+    make_series(save, random, std::move(room), some_guest());
   }
 
   Story& story = stories_[wish.id] = {{command_for(organizer, std::move(save))}};

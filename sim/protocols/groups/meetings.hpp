@@ -14,6 +14,7 @@
 
 #include "core/agenda/commands.hpp"
 #include "core/kv/client_types.hpp"
+#include "sim/protocols/groups/teams.hpp"
 #include "sim/protocols/store/jobs/job.hpp"
 
 namespace lockstep::sim::sharded {
@@ -27,7 +28,9 @@ class Meetings {
     friend bool operator==(const Call&, const Call&) = default;
   };
 
-  Meetings(std::uint32_t people, std::uint32_t rooms) : people_(people), rooms_(rooms) {}
+  // With teams, each team has that many people and rooms.
+  Meetings(std::uint32_t people, std::uint32_t rooms, Teams teams = {})
+      : people_(people), rooms_(rooms), teams_(teams) {}
 
   // A wish of a script names the organizer and the hour, and gets the first room and no guests.
   [[nodiscard]] Call begin(const store::Wish& wish);
@@ -51,6 +54,7 @@ class Meetings {
   std::map<std::uint64_t, Story> stories_;
   std::vector<agenda::Save> held_;
   std::uint64_t calls_ = std::uint64_t{1} << 40;
+  Teams teams_;
 };
 
 }  // namespace lockstep::sim::sharded

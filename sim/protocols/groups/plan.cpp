@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string>
 
+#include "core/agenda/records.hpp"
 #include "core/groups/founding.hpp"
 #include "core/groups/system_group.hpp"
 #include "core/kv/actions.hpp"
@@ -14,7 +15,7 @@
 namespace lockstep::sim::sharded {
 namespace {
 
-constexpr std::uint64_t most_groups = 4096;
+constexpr std::uint64_t most_groups = 4096, most_teams = 4096;
 
 raft::Config read_raft(Reader& config) {
   Reader raft = config.object("raft");
@@ -98,14 +99,19 @@ void read_shards(Reader& config, Plan& plan) {
     given->fail(R"(no shard covers the lowest keys; add one that begins at "")");
 }
 
+std::vector<GroupId> joined_groups(const groups::ShardMap& map) {
+  std::vector<GroupId> joined;
+  for (const auto& [id, group] : map.groups) {
+    if (group.joined) joined.push_back(id);
+  }
+  return joined;
+}
+
 void divide_keys(Plan& plan, std::uint32_t keys) {
   std::vector<std::string> sorted;
   for (std::uint32_t key = 1; key <= keys; ++key) sorted.push_back(fmt::format("k{}", key));
   std::sort(sorted.begin(), sorted.end());
-  std::vector<GroupId> joined;
-  for (const auto& [id, group] : plan.map.groups) {
-    if (group.joined) joined.push_back(id);
-  }
+  const std::vector<GroupId> joined = joined_groups(plan.map);
   const auto key_at = [&](std::uint64_t shard) { return sorted[shard * keys / plan.even_shards]; };
   for (std::uint32_t shard = 0; shard < plan.even_shards; ++shard) {
     std::string first = shard == 0 ? "" : key_at(shard);
@@ -113,6 +119,27 @@ void divide_keys(Plan& plan, std::uint32_t keys) {
     if (shard > 0 && first == key_at(shard - 1)) first += fmt::format(".{:05}", shard);
     plan.map.shards[first] = {joined[shard % joined.size()], {}};
   }
+}
+
+// Each team's calendars become a shard. The keys after all calendars keep their group.
+void place_teams(groups::ShardMap& map, std::uint32_t teams) {
+  if (teams == 0) return;
+  const std::vector<GroupId> joined = joined_groups(map);
+  std::string after_calendars(agenda::calendars_prefix);
+  ++after_calendars.back();
+  map.shards[after_calendars] = {joined.front(), {}};
+  for (std::uint32_t team = 0; team < teams; ++team) {
+    const std::string first = std::string(agenda::calendars_prefix) + team_prefix(team);
+    map.shards[first] = {joined[team % joined.size()], {}};
+  }
+}
+
+Teams read_teams(Reader& setup) {
+  const Teams teams{static_cast<std::uint32_t>(setup.integer("teams", 0, 0, most_teams)),
+                    setup.ratio("across_teams", {})};
+  if (!teams.across.never() && teams.count < 2)
+    setup.fail("across_teams", "needs at least two teams; set setup.teams to 2 or more");
+  return teams;
 }
 
 std::string read_boundary(const Value& value) {
@@ -180,6 +207,17 @@ bool uses_level_5(const Setup& setup) {
   return setup.system || setup.backups || setup.limits != kv::Amount{};
 }
 
+bool books_meetings(const Workload& workload) {
+  return std::any_of(workload.mix.begin(), workload.mix.end(),
+                     [](const auto& one) { return one.first == "meet" && one.second > 0; });
+}
+
+Setup read_setup_of(const Scenario& scenario, const groups::ShardMap* map) {
+  const Document document = Document::from_text(scenario.file, scenario.setup);
+  Reader setup(document);
+  return read_setup(setup, map, scenario.nodes);
+}
+
 Plan read_config_of(const Scenario& scenario) {
   const Document document = Document::from_text(scenario.file, scenario.config);
   Reader config(document);
@@ -192,6 +230,7 @@ Plan read_plan(Reader& config, std::uint32_t nodes) {
   Plan plan;
   groups::Config& node = plan.node;
   node.raft = read_raft(config);
+  plan.names_level = config.has("level");
   // Level 5 changes which partitions stop writes, so a released scenario must stay at level 4.
   node.level = static_cast<std::uint32_t>(
       config.integer("level", raft::revisions_level, raft::revisions_level, raft::newest_level));
@@ -221,6 +260,7 @@ Setup read_setup(Reader& setup, const groups::ShardMap* map, std::uint32_t nodes
              static_cast<std::uint32_t>(setup.integer("watchers", 0, 0, 100)),
              setup.boolean("leases", false),
              static_cast<std::uint32_t>(setup.integer("rooms", 20, 1, 10000))};
+  read.teams = read_teams(setup);
   read.backups = setup.boolean("backups", false);
   read.limits = {static_cast<std::uint64_t>(setup.integer("store_bytes", 0, 0, 1'000'000)),
                  static_cast<std::uint64_t>(setup.integer("token_bytes", 0, 0, 1'000'000))};
@@ -242,9 +282,11 @@ Setup read_setup(Reader& setup, const groups::ShardMap* map, std::uint32_t nodes
 Plan plan_of(const Scenario& scenario) {
   Plan plan = read_config_of(scenario);
   if (plan.even_shards > 0) divide_keys(plan, std::max(scenario.workload.keys, 1U));
-  const Document document = Document::from_text(scenario.file, scenario.setup);
-  Reader setup(document);
-  plan.setup = read_setup(setup, &plan.map, scenario.nodes);
+  plan.setup = read_setup_of(scenario, &plan.map);
+  if (plan.even_shards > 0) place_teams(plan.map, plan.setup.teams.count);
+  // Unless a level is under test, a booking costs as many bytes as in a new cluster.
+  plan.node.always_packs =
+      !plan.names_level && !plan.setup.system && books_meetings(scenario.workload);
   if (uses_level_5(plan.setup))
     plan.node.level = std::max(plan.node.level, groups::one_store_level);
   if (auto& system = plan.setup.system) {
@@ -259,11 +301,9 @@ Plan plan_of(const Scenario& scenario) {
   return plan;
 }
 
-std::uint32_t rooms_of(const Scenario& scenario) {
-  const Document document = Document::from_text(scenario.file, scenario.setup);
-  Reader setup(document);
-  return read_setup(setup, nullptr, scenario.nodes).rooms;
-}
+std::uint32_t rooms_of(const Scenario& scenario) { return read_setup_of(scenario, nullptr).rooms; }
+
+Teams teams_of(const Scenario& scenario) { return read_setup_of(scenario, nullptr).teams; }
 
 std::vector<NodeId> coordinators_of(const Scenario& scenario) {
   return read_config_of(scenario).coordinators;

@@ -9,6 +9,7 @@
 #include "core/groups/config.hpp"
 #include "core/groups/shard_map.hpp"
 #include "sim/protocols/groups/store_model.hpp"
+#include "sim/protocols/groups/teams.hpp"
 #include "sim/scenario/reader.hpp"
 
 namespace lockstep::sim::sharded {
@@ -39,6 +40,7 @@ struct Setup {
   std::optional<SystemSetup> system = {};
   bool backups = false;    // backups.hpp
   kv::Amount limits = {};  // limited_writers.hpp
+  Teams teams = {};
 };
 
 struct Plan {
@@ -49,6 +51,7 @@ struct Plan {
   Setup setup;
   // The checker updates it, and backups are compared with it. Null if the setup needs none.
   std::shared_ptr<StoreModel> model = {};
+  bool names_level = false;  // the scenario sets config.level
 };
 
 // These refuse what is wrong, with its place. Without a map, names of groups are not looked up.
@@ -58,6 +61,7 @@ struct Plan {
 // With its shards and its setup.
 [[nodiscard]] Plan plan_of(const Scenario& scenario);
 [[nodiscard]] std::uint32_t rooms_of(const Scenario& scenario);
+[[nodiscard]] Teams teams_of(const Scenario& scenario);
 [[nodiscard]] std::vector<NodeId> coordinators_of(const Scenario& scenario);
 
 }  // namespace lockstep::sim::sharded

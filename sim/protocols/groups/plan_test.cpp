@@ -39,6 +39,25 @@ TEST_CASE("groups are dealt to the nodes, and shards divide the workload's keys"
   CHECK(plan.coordinators == std::vector{NodeId(7)});
 }
 
+TEST_CASE("teams are dealt to the groups, unless the scenario lists its shards") {
+  const auto shards_of = [](const std::string& config) {
+    std::string shards;
+    const Plan plan = planned(R"("setup": {"teams": 3}, "config": )" + config);
+    for (const auto& [first, owner] : plan.map.shards)
+      shards += " " + first + "=" + std::to_string(owner.group.value());
+    return shards;
+  };
+  CHECK(shards_of("{}") == " =1 events/t1.=1 events/t2.=2 events/t3.=1 events0=1 k5=2");
+  CHECK(shards_of(R"({"shards": {"": "g2"}})") == " =2");
+}
+
+TEST_CASE("the calendar's entries are packed unless the scenario names a lower level") {
+  const std::string meetings = R"("workload": {"clients": 1, "mix": {"meet": 1}})";
+  CHECK(planned(meetings).node.packs_entries());
+  CHECK_FALSE(planned(meetings + R"(, "config": {"level": 6})").node.packs_entries());
+  CHECK_FALSE(planned(R"("workload": {"clients": 1})").node.packs_entries());
+}
+
 TEST_CASE("what cannot be a cluster of groups is refused at its place") {
   const std::pair<const char*, const char*> cases[] = {
       {R"("config": {"groups": {"a": {"joined": false}}})", "no group is joined"},
@@ -50,6 +69,7 @@ TEST_CASE("what cannot be a cluster of groups is refused at its place") {
       {R"("config": {"shards": {"": "g3"}})", "is not known"},
       {R"("config": {"raft": {"reads": "lease"}})", "leave it out"},
       {R"("setup": {"changes": [{"at": "1 s", "join": "g9"}]})", "is not known"},
+      {R"("setup": {"teams": 1, "across_teams": "1/10"})", "at least two teams"},
       {R"("setup": {"changes": [{"at": "1 s"}]})", "expected one of"},
       {R"("setup": {"changes": [{"at": "1 s", "split": ""}]})", "expected a key"}};
   for (const auto& one : cases)

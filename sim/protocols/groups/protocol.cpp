@@ -113,7 +113,7 @@ struct SimulatedGroups {
     kv::ClientConfig calls = client_config(scenario);
     calls.session_idle = Duration();
     return {kv::Client(self, in_connection_order(scenario, self, asked, seed), calls, seed),
-            scenario.workload.keys, sharded::rooms_of(scenario)};
+            scenario.workload.keys, sharded::rooms_of(scenario), sharded::teams_of(scenario)};
   }
   static constexpr auto operation = store::wish_of;
   static constexpr auto close = close_operation;

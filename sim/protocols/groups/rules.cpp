@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/groups/patch.hpp"
 #include "core/text/to_text.hpp"
 
 namespace lockstep::sim::sharded {
@@ -279,6 +280,8 @@ void Rules::follow_lock(Instant now, const GroupView& group, const std::string& 
     const auto value = found == group.data.end() ? std::nullopt : std::optional(found->second);
     const auto is_carried_out = [&](const groups::Intent& intent) {
       if (intent.appends()) return value && value->ends_with(*intent.value);
+      if (intent.is_patch)
+        return value && value == groups::apply_patch(held->second.value, intent.value.value());
       return !intent.writes || value == intent.value;
     };
     if (promise && !is_carried_out(promise.mapped()))
@@ -289,7 +292,8 @@ void Rules::follow_lock(Instant now, const GroupView& group, const std::string& 
     locks_.erase(held);
   }
   if (lock == nullptr) return;
-  locks_[key] = {*lock, now};
+  const auto row = group.data.find(key);
+  locks_[key] = {*lock, now, row == group.data.end() ? "" : row->second};
   findings_.signs.add("key_locked");
 }
 

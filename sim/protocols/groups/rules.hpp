@@ -59,6 +59,7 @@ class Rules {
   struct Held {
     groups::Lock lock;
     Instant since;
+    std::string value = {};  // when the lock was taken
   };
 
   void follow_holdings(Instant now, const GroupView& group);

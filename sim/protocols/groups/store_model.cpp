@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/digest.hpp"
+#include "core/groups/patch.hpp"
 
 namespace lockstep::sim::sharded {
 namespace {
@@ -62,7 +63,11 @@ void StoreModel::decided(const groups::TransactionId& id, const groups::Shards& 
   const auto* const open = shards.tables().belongings.transactions.find(id);
   if (open == nullptr || open->decision.empty() || !decided_.insert(id).second) return;
   for (const groups::Intent& intent : open->decision) {
-    if (intent.value) {
+    if (intent.is_patch) {
+      const std::string old = rows_.contains(intent.key) ? rows_.at(intent.key).value : "";
+      write(intent.key, Row{groups::apply_patch(old, intent.value.value()).value_or(old),
+                            {intent.revision, intent.lease, intent.charge.owner}});
+    } else if (intent.value) {
       const bool appends = !intent.writes && rows_.contains(intent.key);
       write(intent.key, Row{(appends ? rows_.at(intent.key).value : "") + *intent.value,
                             {intent.revision, intent.lease, intent.charge.owner}});

@@ -8,6 +8,8 @@
 
 #include "core/groups/founding.hpp"
 #include "core/wire/codec.hpp"
+#include "sim/protocols/groups/idle_groups.hpp"
+#include "sim/protocols/groups/meeting_figures.hpp"
 #include "sim/protocols/groups/meeting_rules.hpp"
 #include "sim/protocols/groups/visitors.hpp"
 #include "sim/protocols/raft/quorum_reach.hpp"
@@ -225,6 +227,7 @@ void Watch::catch_up(Instant now, GroupId group, const raft::Raft& raft) {
                             ? groups::decode_entry(entry.command.view())
                             : std::nullopt;
     if (!logged) continue;
+    logged_bytes_ += entry.command.size();
     const groups::Call* const call = &logged->call;
     const groups::Outcome outcome = twin.state.apply(twin.applied, *call, logged->floor);
     order_.applied(*call, outcome, twin.state.shards().tables().revision);
@@ -315,6 +318,7 @@ ServiceState Watch::service(const Cluster<Member>& cluster) const {
 
 void Watch::complete_figures(Instant end, const ServiceTimeline& /*timeline*/,
                              Outcome& outcome) const {
+  add_meeting_figures(scenario_.workload, journal_.calls(), end, outcome.figures);
   if (const auto since = rules_.oldest_open_move())
     count_open_interval("longest_move_ms", end - *since, outcome);
   if (const auto since = rules_.oldest_open_pause())
@@ -368,6 +372,8 @@ void Watch::judge_clients(Instant now, Instant calm_since,
   ledger_.judge();
   check_calls(journal_.calls(), rules_.findings());
   take_findings();
+  warn_of_idle_groups(scenario_.workload, twins_.at(groups::map_group).state.map(), history,
+                      journal_.calls(), outcome.remarks);
   std::vector<HistoryOperation> on_registers;
   std::copy_if(
       history.begin(), history.end(), std::back_inserter(on_registers),
@@ -392,6 +398,7 @@ void Watch::add_figures(std::vector<std::pair<std::string, double>>& figures) co
   figures.emplace_back("aborts", static_cast<double>(counts.aborts));
   figures.emplace_back("most_groups_led", most_led_);
   figures.emplace_back("parcels", static_cast<double>(parcels_));
+  figures.emplace_back("logged_bytes", static_cast<double>(logged_bytes_));
 }
 
 void Watch::list_checks(CheckList& checks) const {

@@ -115,6 +115,7 @@ class Watch : public PlainWatch {
   std::uint64_t parcels_ = 0;
   std::uint32_t most_led_ = 0;
   std::uint64_t service_changes_ = 0, elections_ = 0;
+  std::uint64_t logged_bytes_ = 0;
 };
 
 }  // namespace lockstep::sim::sharded

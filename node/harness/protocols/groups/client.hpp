@@ -16,7 +16,7 @@ class GroupsClient final : public Client {
         calls_(calls),
         self_(client_base + setting.number),
         keys_(scenario.workload.keys),
-        meetings_(keys_, sim::sharded::rooms_of(scenario)),
+        meetings_(keys_, sim::sharded::rooms_of(scenario), sim::sharded::teams_of(scenario)),
         caller_(scenario, setting, seen) {}
 
   void start(const sim::HistoryOperation& operation, Answered answered) override;

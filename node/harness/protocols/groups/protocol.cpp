@@ -12,6 +12,8 @@
 #include "node/harness/json_parts.hpp"
 #include "node/harness/node_process.hpp"
 #include "sim/protocols/groups/format.hpp"
+#include "sim/protocols/groups/idle_groups.hpp"
+#include "sim/protocols/groups/meeting_figures.hpp"
 #include "sim/protocols/groups/meeting_rules.hpp"
 #include "sim/protocols/groups/operator.hpp"
 #include "sim/protocols/sides.hpp"
@@ -150,7 +152,8 @@ const Names& GroupsProtocol::unknowable() const {
 }
 
 Names GroupsProtocol::unmeasured() const {
-  return {"longest_move_ms", "longest_pause_ms", "transactions", "aborts", "parcels"};
+  return {"longest_move_ms", "longest_pause_ms", "transactions",
+          "aborts",          "parcels",          "logged_bytes"};
 }
 
 void GroupsProtocol::configure(NodeProcess& node, std::function<void(bool)> done) {
@@ -270,7 +273,7 @@ bool GroupsProtocol::serves(const std::vector<sim::EndpointSet>& groups,
 }
 
 Conclusion GroupsProtocol::conclude(const std::vector<sim::TracedFault>& /*faults*/,
-                                    Instant /*ended*/) {
+                                    Instant ended) {
   Conclusion seen;
   if (map_.moved > 0) seen.witnesses.insert("shard_moved");
   if (map_.shards.size() > plan_.map.shards.size()) seen.witnesses.insert("shard_split");
@@ -282,6 +285,7 @@ Conclusion GroupsProtocol::conclude(const std::vector<sim::TracedFault>& /*fault
   seen.figures = {{"moves", static_cast<double>(map_.moved)},
                   {"most_groups_led", static_cast<double>(most_led)}};
   for (const std::string& name : unmeasured()) seen.figures.emplace_back(name, std::nan(""));
+  sim::sharded::add_meeting_figures(whole_.workload, calls_.journal.calls(), ended, seen.figures);
   return seen;
 }
 
@@ -294,6 +298,8 @@ void GroupsProtocol::judge_clients(const std::vector<sim::HistoryOperation>& his
   conclusion.witnesses.insert(found.witnesses.begin(), found.witnesses.end());
   conclusion.violations.insert(conclusion.violations.end(), found.violations.begin(),
                                found.violations.end());
+  sim::sharded::warn_of_idle_groups(whole_.workload, map_, history, calls_.journal.calls(),
+                                    outcome.remarks);
   std::vector<sim::HistoryOperation> on_registers = history;
   std::erase_if(on_registers,
                 [](const auto& one) { return one.verb == "transact" || one.verb == "meet"; });
