@@ -132,7 +132,7 @@ sim_part(sim_report_comparison COLD FOLDERS report/comparison report/history USE
 sim_part(sim_report COLD FOLDERS report USES sim_world)
 
 # The fixed parts of report.html, embedded.
-file(GLOB page_parts CONFIGURE_DEPENDS report/*.html report/report.css report/js/*.js)
+file(GLOB page_parts CONFIGURE_DEPENDS report/*.html report/report.css report/js/*.js protocols/*/picture.js)
 set(page ${CMAKE_CURRENT_BINARY_DIR}/report_page.cpp)
 add_custom_command(
   OUTPUT ${page}

@@ -350,6 +350,8 @@ endif()
 simulator_test(plots.measured default plots/plots_test.py WITH measured BUILDS lockstep-serve PACKAGES plot)
 simulator_test(debug default python/debug_test.py WITH Edits Server BUILDS lockstep-debug)
 simulator_test(debug.browser full python/debug_test.py WITH Browser BUILDS lockstep-debug PACKAGES browser)
+simulator_test(pictures default python/picture_test.py WITH Data BUILDS lockstep-debug)
+simulator_test(pictures.browser full python/picture_test.py WITH Browser BUILDS lockstep-debug PACKAGES browser)
 
 # Real nodes from outside: SCRIPT BUILD_FOLDER. docs/how-to/write_a_test.md says which function to choose.
 

@@ -8,6 +8,7 @@
 #include "sim/report/columns.hpp"
 #include "sim/report/data_diagnosis.hpp"
 #include "sim/report/data_parts.hpp"
+#include "sim/report/data_picture.hpp"
 #include "sim/report/data_programs.hpp"
 #include "sim/report/diagnosis/trace_text.hpp"
 #include "sim/report/rows.hpp"
@@ -78,6 +79,9 @@ class Writer {
     write_clients(page, strings_, rows_, input_);
     programs_.write(page, strings_, rows_);
     strings_.append_to(page.raw("strings"));
+    // A picture adds at most a fifth to a report. The constant is a fifth of the page's fixed
+    // parts, less the picture's scripts.
+    write_picture(page, input_, selected_, out_.size() / 5 + 24'000);
     page.close();
     return fmt::to_string(out_);
   }

@@ -61,8 +61,8 @@ void write_broken(Members& page, StringTable& strings, const Rows& rows,
   write_violations(page, strings, rows, lines);
 }
 
-// Reigns: [row, role, term, from, to or -1, crashed, step]; campaigns: [row, term, from, to or
-// -1, result, stood, step, votes…].
+// Reigns: [row, role, term, from, to or -1, crashed, step, group]; campaigns: [row, term, from,
+// to or -1, result, stood, step, votes…].
 void write_leadership(Members& page, StringTable& strings, const Rows& rows,
                       const Leadership& leadership) {
   std::vector<Column> reigns, campaigns;
@@ -70,7 +70,7 @@ void write_leadership(Members& page, StringTable& strings, const Rows& rows,
     reigns.push_back({rows.row(reign.node), strings.at(reign.role),
                       static_cast<std::int64_t>(reign.term), reign.began.ns(),
                       ns_or_absent(reign.ended), reign.crashed ? 1 : 0,
-                      static_cast<std::int64_t>(reign.step)});
+                      static_cast<std::int64_t>(reign.step), strings.at(reign.group)});
   for (const Campaign& campaign : leadership.campaigns) {
     Column& item = campaigns.emplace_back(Column{
         rows.row(campaign.node), static_cast<std::int64_t>(campaign.term), campaign.began.ns(),

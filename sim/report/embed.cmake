@@ -6,6 +6,10 @@ function(literal out file)
     message(FATAL_ERROR "${file}: ${size} bytes; split it, a part of the page may have 65000")
   endif()
   file(READ ${file} text)
+  if(file MATCHES "[.]js$")  # every report carries the scripts, so they lose their indentation and comment lines
+    string(REGEX REPLACE "\n +" "\n" text "\n${text}")
+    string(REGEX REPLACE "\n//[^\n]*" "" text "${text}")
+  endif()
   set(${out} "R\"lockstep(${text})lockstep\"" PARENT_SCOPE)
 endfunction()
 
@@ -18,6 +22,13 @@ set(functions "")
 foreach(script IN LISTS scripts)
   literal(text ${script})
   string(APPEND functions "      ${text},\n")
+endforeach()
+file(GLOB scripts ${FOLDER}/../protocols/*/picture.js)
+set(pictures "")
+foreach(script IN LISTS scripts)
+  literal(text ${script})
+  string(REGEX REPLACE ".*/([^/]+)/picture[.]js$" "\\1" name ${script})
+  string(APPEND pictures "      {\"${name}\", ${text}},\n")
 endforeach()
 file(WRITE ${OUTPUT} "#include \"sim/report/page.hpp\"
 
@@ -32,6 +43,12 @@ std::string_view style() { return ${style}; }
 const std::vector<std::string_view>& scripts() {
   static const std::vector<std::string_view> all{
 ${functions}  };
+  return all;
+}
+
+const std::vector<std::pair<std::string_view, std::string_view>>& pictures() {
+  static const std::vector<std::pair<std::string_view, std::string_view>> all{
+${pictures}  };
   return all;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace lockstep::sim::page {
@@ -13,5 +14,7 @@ namespace lockstep::sim::page {
 [[nodiscard]] std::string_view diagram();
 // In the order in which they are to run, after diagram(). A page then calls showRun().
 [[nodiscard]] const std::vector<std::string_view>& scripts();
+// Each protocol's picture.js, with the name of its folder. They run after scripts().
+[[nodiscard]] const std::vector<std::pair<std::string_view, std::string_view>>& pictures();
 
 }  // namespace lockstep::sim::page

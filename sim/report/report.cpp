@@ -3,6 +3,7 @@
 #include <string_view>
 
 #include "sim/report/data.hpp"
+#include "sim/report/data_picture.hpp"
 #include "sim/report/html_text.hpp"
 #include "sim/report/page.hpp"
 
@@ -23,6 +24,10 @@ std::string filled(std::string_view mark, const ReportInput& input) {
   if (mark == "data") return page_data(input);
   std::string script;
   for (const std::string_view part : page::scripts()) script += part;
+  const std::string_view wanted = picture_name(*input.lines);
+  for (const auto& [name, picture] : page::pictures()) {
+    if (name == wanted) script += picture;
+  }
   return script;
 }
 

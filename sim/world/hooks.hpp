@@ -264,6 +264,12 @@ concept complete_figures = requires(typename P::Watch& watch, const ServiceTimel
   watch.complete_figures(Instant(), timeline, outcome);
 };
 
+// Describes a node for the protocol's picture (trace/facts.hpp). It is not listed either.
+template <class P>
+concept picture_facts = requires {
+  &P::picture_facts;
+};
+
 LOCKSTEP_OVERRIDE(started, template started<int>);
 LOCKSTEP_OVERRIDE(crashed, template crashed<int>);
 LOCKSTEP_OVERRIDE(judge_quiet, template judge_quiet<int>);

@@ -74,6 +74,7 @@ Json trigger_events(const ProtocolFormat& format, const std::vector<std::string>
 std::string page_html() {
   std::string scripts;
   for (const std::string_view part : page::scripts()) scripts += part;
+  for (const auto& picture : page::pictures()) scripts += picture.second;
   const std::pair<std::string, std::string> parts[] = {
       {"{{script}}", scripts + std::string(page_script)},
       {"{{diagram}}", std::string(page::diagram())},

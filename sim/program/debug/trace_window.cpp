@@ -8,6 +8,7 @@
 #include "core/text/to_text.hpp"
 #include "sim/report/data.hpp"
 #include "sim/report/report.hpp"
+#include "sim/world/trace/facts.hpp"
 
 namespace lockstep::sim::debugger {
 namespace {
@@ -45,14 +46,16 @@ void TraceWindow::thin_out() {
   std::map<std::pair<NodeId, bool>, std::pair<std::size_t, bool>> latest;  // line, changed its role
   for (std::size_t i = 0; i < end; ++i) {
     if (std::holds_alternative<TracedDrop>(lines_[i])) keep[i] = false;
-    const auto* step = std::get_if<TracedStep>(&lines_[i]);
+    auto* step = std::get_if<TracedStep>(&lines_[i]);
     if (step == nullptr) continue;
     const auto [entry, is_first] = latest.try_emplace({step->node, step->second_copy}, i, true);
     if (is_first) continue;
     const auto [line, changed] = entry->second;
     const auto& previous = std::get<TracedStep>(lines_[line]);
     keep[line] = changed;
-    entry->second = {i, previous.role != step->role || previous.term != step->term};
+    entry->second = {
+        i, previous.role != step->role || previous.term != step->term || changes_groups(*step)};
+    if (!changed) inherit_facts(previous, *step);
   }
   std::vector<TraceLine> kept;
   for (std::size_t i = 0; i < lines_.size(); ++i) {
@@ -106,6 +109,10 @@ std::string TraceWindow::diagram(const Scenario& scenario, const Outcome& outcom
                                            {"text", one.text},
                                            {"node", display_name(one.node)},
                                            {"t_ns", one.at.ns()}});
+  }
+  if (const auto& regions = scenario.network.regions) {
+    for (const std::size_t place : regions->placement)
+      input.manifest["regions"]["nodes"].push_back(regions->names[place]);
   }
   input.lines = &lines_;
   input.steps_total = outcome.steps;

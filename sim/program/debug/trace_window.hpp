@@ -11,7 +11,7 @@
 namespace lockstep::sim::debugger {
 
 // Of a long run, it keeps the latest steps, and before them only faults, violations, changes of
-// role and the last step of each node.
+// role and the last step of each node, which inherits the facts of those that are dropped.
 class TraceWindow {
  public:
   TraceWindow();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/world/trace/facts.hpp"
 #include "sim/world/trace/program_events.hpp"
 
 namespace lockstep::sim {
@@ -19,7 +20,7 @@ bool Recording::changes_role(const TracedStep& step) {
 void Recording::operator()(TraceLine&& line) {
   if (const auto* step = std::get_if<TracedStep>(&line)) {
     ++steps_;
-    const bool change = changes_role(*step);
+    const bool change = changes_role(*step) || changes_groups(*step);
     if (steps_ > most_ && !change && !holds_program_events(step->news)) return;
   } else if (steps_ > most_ && std::holds_alternative<TracedDrop>(line)) {
     return;

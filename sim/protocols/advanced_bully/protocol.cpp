@@ -14,6 +14,7 @@
 #include "sim/protocols/advanced_bully/hospital.hpp"
 #include "sim/protocols/advanced_bully/leases.hpp"
 #include "sim/protocols/advanced_bully/news.hpp"
+#include "sim/protocols/advanced_bully/picture.hpp"
 #include "sim/protocols/advanced_bully/progress.hpp"
 #include "sim/protocols/advanced_bully/resources.hpp"
 #include "sim/protocols/advanced_bully/rules.hpp"
@@ -458,6 +459,7 @@ struct AdvancedBullyProtocol : WithWriteClients {
     return nodes_field({machine.leader()});
   }
   static std::string state_text(const Machine& machine) { return to_text(machine); }
+  static constexpr auto picture_facts = election_picture_facts;
   static std::optional<advanced_bully::Request> tell(std::string_view verb) {
     if (verb == "start_election") return advanced_bully::Request(advanced_bully::StartElection{});
     if (verb == "hand_over") return advanced_bully::Request(advanced_bully::HandOver{});

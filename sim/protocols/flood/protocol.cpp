@@ -1,6 +1,7 @@
 #include "sim/world/protocol.hpp"
 #include "sim/protocols/flood/adaptor.hpp"
 #include "sim/protocols/flood/attacks.hpp"
+#include "sim/protocols/flood/picture.hpp"
 #include "sim/protocols/flood/spread.hpp"
 
 namespace lockstep::sim {
@@ -29,6 +30,7 @@ struct SimulatedFlood : FloodProtocol {
   static constexpr HookSet hooks = {Hook::orders,          Hook::disk_contents, Hook::flaw_in,
                                     Hook::released,        Hook::take_news,     Hook::needs_room,
                                     Hook::hears_full_disk, Hook::disturbed};
+  static constexpr auto picture_facts = flood_picture_facts;
 };
 }  // namespace
 

@@ -22,6 +22,7 @@ class Rogue {
   }
   [[nodiscard]] RecordSeq released() const { return peer_.released(); }
   [[nodiscard]] const flood::Flood& peer() const { return peer_; }
+  [[nodiscard]] const Mischief* mischief() const { return does_; }
 
   friend bool operator==(const Rogue&, const Rogue&) = default;
 

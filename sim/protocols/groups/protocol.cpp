@@ -9,6 +9,7 @@
 #include "sim/protocols/groups/journal/replayed_store.hpp"
 #include "sim/protocols/groups/news.hpp"
 #include "sim/protocols/groups/operator.hpp"
+#include "sim/protocols/groups/picture.hpp"
 #include "sim/protocols/groups/replicated_tail.hpp"
 #include "sim/protocols/raft/clients.hpp"
 #include "sim/protocols/raft/format.hpp"
@@ -31,6 +32,7 @@ struct SimulatedGroups {
   using Config = sharded::Plan;
   using Watch = sharded::WatchWithNews;
   using Operator = sharded::Operator;
+  static constexpr auto picture_facts = groups_picture_facts;
   static constexpr bool has_clients = true;
   static constexpr bool has_registers = false;  // not only: the watch judges them with the rest
   static constexpr HookSet hooks = {

@@ -7,6 +7,7 @@
 #include "sim/protocols/lamport/attacks.hpp"
 #include "sim/protocols/lamport/format.hpp"
 #include "sim/protocols/lamport/news.hpp"
+#include "sim/protocols/lamport/picture.hpp"
 #include "sim/protocols/lamport/replicated_tail.hpp"
 #include "sim/world/protocol.hpp"
 #include "sim/world/roster_operator.hpp"
@@ -21,6 +22,7 @@ struct LamportProtocol {
   using Config = WithRosters<lamport::Config>;
   using Operator = RosterOperator<Machine>;
   using Watch = LamportWatchWithNews;
+  static constexpr auto picture_facts = lamport_picture_facts;
   static constexpr bool has_clients = true;
   static constexpr bool hears_full_disk = true;
   static constexpr bool has_registers = false;  // a log is no set of registers

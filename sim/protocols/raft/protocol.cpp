@@ -1,12 +1,15 @@
 #include "sim/world/protocol.hpp"
 #include "sim/protocols/raft/adaptor.hpp"
 #include "sim/protocols/raft/attacks.hpp"
+#include "sim/protocols/raft/picture.hpp"
 
 namespace lockstep::sim {
 
 namespace {
 // Of this file alone: then the compiler knows everybody who calls what is made of it.
-struct SimulatedRaft : RaftProtocol {};
+struct SimulatedRaft : RaftProtocol {
+  static constexpr auto picture_facts = raft_picture_facts;
+};
 }  // namespace
 
 inline namespace built_in {

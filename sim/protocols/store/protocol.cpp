@@ -2,6 +2,7 @@
 #include "sim/world/protocol.hpp"
 
 #include "sim/protocols/raft/adaptor.hpp"
+#include "sim/protocols/raft/picture.hpp"
 #include "sim/protocols/store/attacks.hpp"
 #include "sim/protocols/store/format.hpp"
 #include "sim/protocols/store/watch.hpp"
@@ -12,6 +13,7 @@ namespace {
 struct SimulatedStore : RaftProtocol {
   using Client = store::Client;
   using Watch = store::Watch;
+  static constexpr auto picture_facts = raft_picture_facts;
   static constexpr bool has_registers = false;  // not only: the watch judges them with the rest
   static constexpr HookSet hooks = {
       Hook::wiped,         Hook::cluster_operator, Hook::field,        Hook::flaw_in,

@@ -51,6 +51,7 @@ function lowerBound(column, value, from = 0, to = column.length) {
 }
 
 const chiefs = new Set(['leader', 'coordinator']);
+const officeOf = ({role, group}) => (group ? `${role} of group ${group}` : role);
 const contenders = new Set(['candidate', 'pre_candidate', 'electing', 'waiting']);
 
 // The place among the page's steps of the step with a number, -1 when the page does not carry it.
@@ -139,7 +140,7 @@ function loadRoles() {
     const band = bandsOfRow[row]?.findLast(({order}) => order < fault.order);
     if (band) band.endOrder = Math.min(band.endOrder, fault.order);
   }
-  reigns = run.reigns.map(([row, role, term, from, to, crashed, step]) => ({row, role: text(role), term, from, to, crashed: !!crashed, step}));
+  reigns = run.reigns.map(([row, role, term, from, to, crashed, step, group]) => ({row, role: text(role), term, from, to, crashed: !!crashed, step, group: text(group)}));
   campaigns = run.campaigns.map(([row, term, from, to, result, stood, step, ...voters]) => ({
     row, term, from, to, result: campaignResults[result], stood: !!stood, step, voters,
   }));
@@ -180,6 +181,6 @@ function loadRun(data) {
   landmarks = [
     ...explanations.map((e) => ({at: e.at, order: e.order, text: `invariant violated: ${e.rule}: ${e.text}`})),
     ...faults, ...commands,
-    ...reigns.map((r) => ({at: r.from, order: r.step, text: `${rowName(r.row)} becomes ${r.role}${r.term ? ` in term ${r.term}` : ''}`})),
+    ...reigns.map((r) => ({at: r.from, order: r.step, text: `${rowName(r.row)} becomes ${officeOf(r)}${r.term ? ` in term ${r.term}` : ''}`})),
   ].sort((a, b) => a.order - b.order);
 }

@@ -236,6 +236,7 @@ function visitLandmark(direction) {
   visited = {landmark: next, middle: (view.from + view.to) / 2};
   const step = placeOfNumber(next.order);
   if (step >= 0) choose(step);
+  else showPictureAt(next);
   say(`${exactly(next.at)}: ${next.text}`);
 }
 

@@ -17,17 +17,17 @@ function drawOverview() {
   for (const trouble of troubles)
     if (trouble.kind !== 'down' || (trouble.fault && !run.spread))
       bar(trouble.from, trouble.to, 0, 32, trouble.kind === 'cut' ? theme.bad : trouble.kind === 'slow' ? theme.contender : theme.muted, 0.25);
-  // Each reign a bar; a second chief at the same time stands below the first.
+  // Each reign a bar; a second chief at the same time stands below the first. Of several groups, only one fits.
   const lanes = [];
   context.textAlign = 'left';
   context.font = '600 10.5px system-ui, sans-serif';
-  for (const reign of reigns) {
+  for (const reign of reigns.filter(({group}) => group === reigns[0].group)) {
     const to = reign.to < 0 ? duration : reign.to;
     let lane = lanes.findIndex((end) => end <= reign.from);
     if (lane < 0) lane = Math.min(lanes.length, 1);
     lanes[lane] = to;
     bar(reign.from, to, 3 + lane * 12, 11, theme.chief, 0.9);
-    const words = `${rowName(reign.row)}${reign.term ? `, term ${reign.term}` : ''}`;
+    const words = `${reign.group && reign.group + ': '}${rowName(reign.row)}${reign.term ? `, term ${reign.term}` : ''}`;
     const room = overviewX(to) - overviewX(reign.from) - 6;
     context.fillStyle = theme.chiefText;
     if (context.measureText(words).width < room) context.fillText(words, overviewX(reign.from) + 4, 9 + lane * 12);

@@ -52,5 +52,6 @@ function showViolation(explanation) {
   const last = marks.at(-1)?.step ?? -1;
   if (step < 0 && last >= 0 && steps.position[last] < view.from) view.frame(momentOf(Math.max(0, last - 10)), explanation);
   choose(last);
+  if (step < 0) showPictureAt(explanation);
   if (last >= 0) revealRow(steps.who[last]);
 }

@@ -3,7 +3,10 @@
 function jump(words, step, at) {
   const go = () => {
     if (step >= 0) choose(step, true);
-    else view.show({at});
+    else {
+      view.show({at});
+      showPictureAt({at});
+    }
     document.getElementById('diagram').scrollIntoView({block: 'nearest'});
   };
   return element('button', {className: 'jump', onclick: go}, words);

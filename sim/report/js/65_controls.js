@@ -113,6 +113,7 @@ function startDiagram() {
   watchPointer();
   watchKeys();
   watchOverview();
+  watchPicture();
   view.listeners.push(redraw);
   scroller.addEventListener('scroll', redraw);
   new ResizeObserver(() => { arrange(); redraw(); }).observe(scroller);
@@ -126,6 +127,7 @@ function showRun(data) {
   if (!run) startDiagram();
   loadRun(data);
   loadKinds();
+  loadPicture();
   byId('diagram-title').textContent = programs ? 'Timeline' : 'Space-time diagram';
   for (const id of ['spacing', 'filter']) byId(id).parentElement.hidden = !!programs;
   rowShown = Uint8Array.from({length: rowCount}, (_, row) => rowShown[row] ?? 1);

@@ -112,6 +112,7 @@ function startReport(data) {
     buildRequests();
     buildNotices();
   }
+  if (run.spread) byId('spread').before(byId('picture'));
   buildTimeline();
   buildSpread();
   buildCharts();
@@ -125,6 +126,7 @@ function startReport(data) {
   afterDrawing.push(drawCharts);
   if (programs) buildEvents();
   if (!showAddressed()) showFirst();
+  if (!pictured?.moment) showLastPicture();
   byId('step-list').hidden = !!programs;
   if (!programs) buildSteps();
   drawAll();

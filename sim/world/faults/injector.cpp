@@ -183,6 +183,7 @@ void FaultInjector::tell(std::string_view kind, std::string text, const Endpoint
   traced.text = std::move(text);
   for (const auto endpoint : who) traced.nodes.push_back(endpoints_.id(endpoint));
   traced.cut_links = links_.cut_links();
+  traced.blocked = links_.blocked_ranges();
   listener_(std::move(traced));
 }
 

@@ -99,6 +99,40 @@ std::vector<std::pair<NodeId, NodeId>> Links::cut_links() const {
   return cut;
 }
 
+std::vector<std::pair<std::string, std::string>> Links::blocked_ranges() const {
+  std::vector<std::pair<std::string, std::string>> blocked;
+  for (const Rule& rule : rules_) {
+    const auto ranges = [&](const auto& matches) {
+      std::string text;
+      for (std::uint32_t n = 0; n < endpoints_.nodes; ++n) {
+        if (!matches(rule.label[n])) continue;
+        const std::uint32_t first = n;
+        while (n + 1 < endpoints_.nodes && matches(rule.label[n + 1])) ++n;
+        text += (text.empty() ? "" : " ") + std::to_string(first + 1);
+        if (n > first) text += "-" + std::to_string(n + 1);
+      }
+      return text;
+    };
+    const auto block = [&](const auto& is_sender, const auto& is_receiver) {
+      blocked.emplace_back(ranges(is_sender), ranges(is_receiver));
+      if (blocked.back().first.empty() || blocked.back().second.empty()) blocked.pop_back();
+    };
+    const auto any = [](int) { return true; };
+    const auto named = [](int label) { return label != 0; };
+    if (rule.kind == Kind::cut || rule.kind == Kind::clog)
+      block([](int label) { return (label & 1) != 0; }, [](int label) { return (label & 2) != 0; });
+    if (rule.kind == Kind::isolate_both || rule.kind == Kind::isolate_out) block(named, any);
+    if (rule.kind == Kind::isolate_both || rule.kind == Kind::isolate_in) block(any, named);
+    if (rule.kind != Kind::partition) continue;
+    const int sides = *std::max_element(rule.label.begin(), rule.label.end());
+    for (int side = 1; side <= sides; ++side) {
+      block([&](int label) { return label == side; },
+            [&](int label) { return label != 0 && label != side; });
+    }
+  }
+  return blocked;
+}
+
 std::vector<EndpointSet> Links::groups_of(const EndpointSet& nodes) const {
   if (rules_.empty())
     return nodes.empty() ? std::vector<EndpointSet>{} : std::vector<EndpointSet>{nodes};

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -32,6 +33,8 @@ class Links {
   [[nodiscard]] Duration extra(std::uint32_t from, std::uint32_t to) const;
   // Every directed link that is cut, for traces; nothing when there are more than 64 endpoints.
   [[nodiscard]] std::vector<std::pair<NodeId, NodeId>> cut_links() const;
+  // The same for any number of nodes, with clogs and without clients; see TracedFault::blocked.
+  [[nodiscard]] std::vector<std::pair<std::string, std::string>> blocked_ranges() const;
   // The given nodes in groups that reach one another both ways, directly: connected components of
   // the links that are neither cut nor clogged, either way.
   [[nodiscard]] std::vector<EndpointSet> groups_of(const EndpointSet& nodes) const;

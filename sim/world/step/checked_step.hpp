@@ -15,6 +15,7 @@
 #include "sim/world/nodes.hpp"
 #include "sim/world/step/protocol_calls.hpp"
 #include "sim/world/step/run_state.hpp"
+#include "sim/world/trace/facts.hpp"
 #include "sim/world/traced_event.hpp"
 
 namespace lockstep::sim {
@@ -88,7 +89,7 @@ class CheckedStep {
     if (run.options.digest_listener) report_digest(nodes.endpoint_of(n), event, effects);
     show_cause<P>(watch, n, message, clock);
     if (!nodes.is_copy(n)) watch.stepped(run.now, NodeId(n + 1), machine, event, effects);
-    if (run.options.listener) trace_step(n, event, message);
+    if (run.options.listener) trace_step(n, clock, event, message);
     if (run.observed && !nodes.is_copy(n)) observe(n, &event);
     if constexpr (provides::byzantine<P>) {
       if (run.engine) show_engine(n, event, message);
@@ -204,10 +205,16 @@ class CheckedStep {
     for (const auto& effect : out) step.effects.push_back(to_text(effect));
   }
 
-  [[gnu::noinline]] void trace_step(std::uint32_t n, const NodeEvent& event,
-                                    std::uint64_t message) {
+  [[gnu::noinline]] void trace_step(std::uint32_t n, [[maybe_unused]] Instant clock,
+                                    const NodeEvent& event, std::uint64_t message) {
     begin_trace(n, event, message, effects);
     if constexpr (provides::take_news<P>) run_.traced.news = watch.take_news();
+    if constexpr (provides::picture_facts<P>) {
+      if (nodes.is_copy(n)) return;
+      if (facts_.size() <= n) facts_.resize(n + 1);
+      protocol.picture_facts(facts_[n], {*nodes[n].machine, event, effects, run_.now, clock});
+      run_.traced.facts = facts_[n].take_changes();
+    }
   }
 
   [[gnu::cold]] void report_digest(std::uint32_t endpoint, const auto& event, const auto& out) {
@@ -262,6 +269,7 @@ class CheckedStep {
   }
 
   RunState& run_;
+  std::vector<Facts> facts_;  // by node
 };
 
 }  // namespace lockstep::sim

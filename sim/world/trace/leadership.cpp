@@ -2,7 +2,11 @@
 
 #include <algorithm>
 #include <charconv>
+#include <map>
 #include <unordered_map>
+#include <utility>
+
+#include "sim/world/trace/facts.hpp"
 
 namespace lockstep::sim {
 
@@ -22,11 +26,19 @@ std::optional<std::uint64_t> term_in(std::string_view text) {
   return term;
 }
 
+// Splits a fact's value "ID REST".
+std::pair<std::string, std::string> group_and_rest(const std::string& value) {
+  const std::size_t space = std::min(value.find(' '), value.size());
+  return {value.substr(0, space), value.substr(std::min(space + 1, value.size()))};
+}
+
 class LineReader {
  public:
   void operator()(const TracedStep& step) {
     if (step.role.empty()) return;
     Seat& seat = seats_[step.node.value()];
+    read_groups(seat, step);
+    if (seat.has_groups) return;
     const RoleKind kind = role_kind(step.role);
     if (seat.reign != none &&
         (kind != RoleKind::chief || result_.reigns[seat.reign].term != step.term))
@@ -43,19 +55,54 @@ class LineReader {
     for (const NodeId node : fault.nodes) {
       Seat& seat = seats_[node.value()];
       end_reign(seat, fault.at, true);
+      end_group_reigns(seat, {}, fault.at, true);
       end_campaign(seat, fault.at, Campaign::Result::crashed);
     }
   }
   void operator()(const TracedDrop&) {}
   void operator()(const TracedViolation&) {}
 
-  Leadership take() { return std::move(result_); }
+  // A group may elect its leader before any node knows its name.
+  Leadership take() {
+    for (Reign& reign : result_.reigns) {
+      const auto named = group_names_.find(reign.group);
+      if (named != group_names_.end()) reign.group = named->second;
+    }
+    return std::move(result_);
+  }
 
  private:
   struct Seat {
     std::size_t reign = none;     // the open one's place
     std::size_t campaign = none;  // the open one's place
+    bool has_groups = false;
+    std::map<std::string, std::size_t> group_reigns;  // the open ones' places, by "ID TERM"
   };
+
+  void read_groups(Seat& seat, const TracedStep& step) {
+    if (const TracedFact* names = find_fact(step, group_names_fact)) {
+      for (const std::string& value : names->values) group_names_.insert(group_and_rest(value));
+    }
+    const TracedFact* const led = find_fact(step, leads_fact);
+    if (led == nullptr) return;
+    seat.has_groups = true;
+    end_group_reigns(seat, led->values, step.at, false);
+    for (const std::string& value : led->values) {
+      if (!seat.group_reigns.emplace(value, result_.reigns.size()).second) continue;
+      const auto [group, term] = group_and_rest(value);
+      result_.reigns.push_back({step.node, "leader", term_in("term=" + term).value_or(0), step.at,
+                                step.number, std::nullopt, false, group});
+    }
+  }
+  void end_group_reigns(Seat& seat, const std::vector<std::string>& kept, Instant at,
+                        bool crashed) {
+    std::erase_if(seat.group_reigns, [&](const auto& open) {
+      if (std::find(kept.begin(), kept.end(), open.first) != kept.end()) return false;
+      result_.reigns[open.second].ended = at;
+      result_.reigns[open.second].crashed = crashed;
+      return true;
+    });
+  }
 
   void begin_reign(Seat& seat, const TracedStep& step) {
     seat.reign = result_.reigns.size();
@@ -112,6 +159,7 @@ class LineReader {
 
   Leadership result_;
   std::unordered_map<std::uint32_t, Seat> seats_;
+  std::map<std::string, std::string> group_names_;  // by ID
 };
 
 }  // namespace

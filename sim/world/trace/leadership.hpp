@@ -1,5 +1,6 @@
 // Who led and who tried to, read off a trace by the roles its steps end in; for any protocol that
-// calls its chief "leader" or "coordinator".
+// calls its chief "leader" or "coordinator". A protocol with several groups names those that a node
+// leads in a fact (facts.hpp) instead, and has no campaigns.
 #pragma once
 
 #include <cstddef>
@@ -29,6 +30,7 @@ struct Reign {
   std::uint64_t step = 0;        // the one that made it chief
   std::optional<Instant> ended;  // none: it led to the end
   bool crashed = false;          // how it ended
+  std::string group = {};        // its name, if the protocol has several groups
 };
 
 // One node's attempt to become chief: from the first step as a contender until it wins, gives up,

@@ -80,6 +80,15 @@ void append(Buffer& out, const TracedSend& send) {
   object.close();
 }
 
+void append(Buffer& out, const TracedFact& fact) {
+  Object object(out);
+  object.text("name", fact.name);
+  array(object.key("values"), fact.values,
+        [&](const std::string& value) { append_json(out, value); });
+  if (fact.is_event) object.truth("event", true);
+  object.close();
+}
+
 void append(Buffer& out, const TracedStep& step) {
   Object object(out);
   object.text("type", "step");
@@ -104,6 +113,8 @@ void append(Buffer& out, const TracedStep& step) {
   }
   object.text_if("state", step.state);
   object.text_if("news", step.news);
+  if (!step.facts.empty())
+    array(object.key("facts"), step.facts, [&](const TracedFact& fact) { append(out, fact); });
   object.close();
 }
 
@@ -128,6 +139,11 @@ void append(Buffer& out, const TracedFault& fault) {
     array(object.key("cut"), fault.cut_links, [&](const auto& link) {
       fmt::format_to(std::back_inserter(out), R"(["{}","{}"])", display_name(link.first),
                      display_name(link.second));
+    });
+  if (!fault.blocked.empty())
+    array(object.key("blocked"), fault.blocked, [&](const auto& ranges) {
+      array(out, std::vector{ranges.first, ranges.second},
+            [&](const std::string& nodes) { append_json(out, nodes); });
     });
   object.close();
 }

@@ -8,9 +8,11 @@
 //    "sent":[{"id":12,"to":"n2","name":"vote_granted","arrives":6000000},
 //            {"id":13,"to":"n3","name":"vote_request","lost":"cut"}],
 //    "role":"follower","term":1,"commit":0,"state":"…"}     term and commit stand beside a role
+//    and, for a picture, "facts":[{"name":"log","values":["0","7","6"]}]       see facts.hpp
 //   {"type":"drop","t":5000000,"node":"n1","message":9}     arrived at a node that was down
 //   {"type":"fault","t":5000000,"kind":"partition","text":"…","nodes":["n1"],
 //    "cut":[["n1","n2"],["n2","n1"]]}                       every directed link cut from then on
+//    and "blocked":[["1-3 7","4-6"]]                        see TracedFault::blocked
 //   {"type":"violation","t":5000000,"step":17,"node":"n1","rule":"election safety","text":"…"}
 //
 // history.ndjson, one line for each invocation and each outcome, ordered by time; at one instant

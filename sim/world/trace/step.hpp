@@ -28,6 +28,13 @@ struct TracedSend {
   bool to_second_copy = false;
 };
 
+// What a protocol's picture needs to know about a node; see facts.hpp.
+struct TracedFact {
+  std::string name;
+  std::vector<std::string> values;
+  bool is_event = false;  // it is about one step, and does not last
+};
+
 // One step of one machine (a node's or a client's).
 struct TracedStep {
   std::uint64_t number = 0;  // counts steps from 1
@@ -47,6 +54,8 @@ struct TracedStep {
   std::string state;         // after the step, in one line
   std::string news;          // what happened by it, for a story: "the members are n1 n2 n4"
   bool second_copy = false;  // of a twinned node
+
+  std::vector<TracedFact> facts = {};  // those that the step has changed
 };
 
 // A message that arrived at a node that was down or paused-and-crashed, and was dropped there.
@@ -65,6 +74,9 @@ struct TracedFault {
   std::vector<NodeId> nodes;  // of what happens to nodes: whom it hit
   std::vector<std::pair<NodeId, NodeId>>
       cut_links;  // every directed link that is cut after this instant
+  // The links between nodes that are cut or clogged after this instant, also in a large cluster.
+  // Each pair has the senders and the receivers as ranges of node numbers, such as "1-3 7".
+  std::vector<std::pair<std::string, std::string>> blocked = {};
 };
 
 // A rule that broke.

@@ -7,6 +7,7 @@
 #include <map>
 #include <utility>
 
+#include "core/text/one_line.hpp"
 #include "core/text/to_text.hpp"
 #include "sim/scenario/fault_spec.hpp"
 #include "sim/world/trace/client_story.hpp"
@@ -47,13 +48,14 @@ const TracedFault* latest_before(const std::vector<const TracedFault*>& faults, 
   return after == faults.begin() ? nullptr : *std::prev(after);
 }
 
-std::string in_term(const Reign& reign) {
-  return reign.term == 0 ? "" : fmt::format(" in term {}", reign.term);
+std::string group_and_term(const Reign& reign) {
+  const std::string group = reign.group.empty() ? "" : " of group " + text::one_line(reign.group);
+  return reign.term == 0 ? group : fmt::format("{} in term {}", group, reign.term);
 }
 
 std::string leads(const Reign& reign) {
   const std::string_view verb = reign.role == "leader" ? "is leader" : "is coordinator";
-  return fmt::format("{} {}{}", display_name(reign.node), verb, in_term(reign));
+  return fmt::format("{} {}{}", display_name(reign.node), verb, group_and_term(reign));
 }
 
 // A request that the scenario repeats very often is background load. It takes one line, and is not
@@ -126,9 +128,9 @@ class Teller {
     for (const NodeId node : fault.nodes) {
       const Reign* reign = reign_before(node, fault.at);
       if (reign == nullptr || fault.kind == "restart") continue;
-      text +=
-          fmt::format(" ({} {} {}{})", display_name(node),
-                      fault.kind == "resume" ? "is still" : "was", reign->role, in_term(*reign));
+      text += fmt::format(" ({} {} {}{})", display_name(node),
+                          fault.kind == "resume" ? "is still" : "was", reign->role,
+                          group_and_term(*reign) + other_groups(*reign, fault.at));
     }
     const Weight weight =
         fault.kind == "skipped" || fault.kind == "tell" ? Weight::detail : Weight::news;
@@ -163,14 +165,25 @@ class Teller {
     else if (place == 0)
       text += fmt::format(" (elected {} after the start)", rounded(reign.began.since_start()));
     happenings_.push_back({reign.began, Weight::news, std::move(text)});
-    if (reign.ended && !reign.crashed) tell_end(place);
+    if (reign.ended && !reign.crashed && !hands_group_over(place)) tell_end(place);
+  }
+  // Groups move their leaders often, and the successor's line says it all.
+  [[nodiscard]] bool hands_group_over(std::size_t place) const {
+    const Reign& reign = reigns_[place];
+    if (reign.group.empty()) return false;
+    for (std::size_t i = place + 1; i < reigns_.size(); ++i) {
+      if (reigns_[i].group != reign.group) continue;
+      return reigns_[i].began >= *reign.ended && reigns_[i].began - *reign.ended < milliseconds(20);
+    }
+    return false;
   }
   void tell_end(std::size_t place) {
     const Reign& reign = reigns_[place];
-    std::string text =
-        fmt::format("{} is no longer {}{}", display_name(reign.node), reign.role, in_term(reign));
+    std::string text = fmt::format("{} is no longer {}{}", display_name(reign.node), reign.role,
+                                   group_and_term(reign));
     const Reign* successor = nullptr;
     for (std::size_t i = place + 1; i < reigns_.size() && reigns_[i].began <= *reign.ended; ++i) {
+      if (reigns_[i].group != reign.group) continue;
       if (reigns_[i].node != reign.node && successor == nullptr) successor = &reigns_[i];
     }
     if (successor != nullptr && successor->began < *reign.ended)
@@ -185,6 +198,21 @@ class Teller {
       if (reign.node == node && (!reign.ended || *reign.ended >= at)) return &reign;
     }
     return nullptr;
+  }
+
+  // The groups that the node of `first` also led until `at`.
+  [[nodiscard]] std::string other_groups(const Reign& first, Instant at) const {
+    constexpr std::size_t most_named = 3;
+    std::string names;
+    std::size_t count = 0;
+    for (const Reign& reign : reigns_) {
+      if (reign.began >= at) break;
+      if (reign.node != first.node || reign.group == first.group) continue;
+      if (reign.ended && *reign.ended < at) continue;
+      if (++count <= most_named) names += (count == 1 ? "" : ", ") + text::one_line(reign.group);
+    }
+    if (count == 0) return {};
+    return count > most_named ? fmt::format(", and of {} more", count) : ", and of " + names;
   }
 
   std::vector<Reign> reigns_;

@@ -51,6 +51,11 @@ TracedStep step_of(const json& line) {
   step.commit = line.value("commit", std::uint64_t{0});
   step.state = line.value("state", "");
   step.news = line.value("news", "");
+  for (const json& fact : line.value("facts", json::array())) {
+    step.facts.push_back({fact.at("name").get<std::string>(),
+                          fact.at("values").get<std::vector<std::string>>(),
+                          fact.value("event", false)});
+  }
   return step;
 }
 
@@ -62,6 +67,8 @@ TracedFault fault_of(const json& line) {
   for (const json& link : line.value("cut", json::array()))
     fault.cut_links.emplace_back(process_of(link.at(0).get<std::string>()),
                                  process_of(link.at(1).get<std::string>()));
+  for (const json& ranges : line.value("blocked", json::array()))
+    fault.blocked.emplace_back(ranges.at(0).get<std::string>(), ranges.at(1).get<std::string>());
   return fault;
 }
 

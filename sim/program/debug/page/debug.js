@@ -293,6 +293,7 @@ function showView(diagram) {
   const isNew = explained && (current.ended || explained.order >= run.stepsTotal);
   if (isNew) showViolation(explained);
   else if (steps.count) showLatest();
+  showLastPicture();  // includes the faults after the latest step
   byId('verdict').textContent = explanations.length ? 'violated' : current.warnings.length ? 'undecided' : 'no violation';
   byId('verdict').className = 'verdict ' + (explanations.length ? 'violated' : current.warnings.length ? 'undecided' : 'pass');
   byId('broken').replaceChildren(...explanations.map(violationView), ...current.warnings.map((words) => element('div', {}, words)));
