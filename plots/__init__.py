@@ -1,4 +1,4 @@
-"""The commands `plot`, `saturate` and `reproduce`, and the comparisons with papers.
+"""The commands `plot`, `saturate`, `evaluate` and `reproduce`, and the comparisons with papers.
 
 The modules that draw are in the package `lockstep`. They can be imported from here too, under their released names.
 """

@@ -1,4 +1,4 @@
-"""python3 -m plots plot|saturate|reproduce WORD…: what ./lockstep calls."""
+"""python3 -m plots plot|saturate|evaluate|reproduce WORD…: what ./lockstep calls."""
 
 import sys
 

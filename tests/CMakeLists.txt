@@ -323,6 +323,7 @@ simulator_test(adapters.libraft full libraries/adapters_test.py WITH Libraft PAC
 lockstep_test(adapters.over_tcp full WAITS PACKAGES pysyncobj RUN libraries/lost_write_test.py)
 simulator_test(mutants.examples default python/examples_test.py)
 simulator_test(studies default studies/studies_test.py)
+simulator_test(evaluate default studies/evaluate_test.py PACKAGES plot report)
 simulator_test(lin.published default cli/published_histories.py)
 foreach(script elsewhere folders resume)
   simulator_test(sweeps.${script} default sweeps/${script}.py)

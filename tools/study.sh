@@ -7,7 +7,7 @@ command=$root/lockstep
 [[ -e $command ]] || command=${_LOCKSTEP_COMMAND:-lockstep} # pip installs the command elsewhere
 
 usage() {
-  echo 'Usage: lockstep study NAME|FOLDER [--format svg,pdf,png] [--set PATH=VALUE…]'
+  echo 'Usage: lockstep study NAME|FOLDER [--format svg,pdf,png] [--set PATH=VALUE…] [--on processes|hosts FILE]'
   echo
   echo 'Run a prepared experiment and plot it in results/studies/NAME/<stamp>/. Available studies:'
   local page
@@ -26,6 +26,61 @@ lockstep() {
 perform() {
   lockstep "$@" || status=$?
   ((status <= 1)) || exit "$status"
+}
+
+# Sets `on`, the flags `real` for the measured sweep, and the flags `both` for all sweeps.
+split_flags() {
+  on=simulator real=() both=()
+  local clients=(--clients hosts)
+  while (($#)); do
+    [[ ! $1 =~ ^--(on|ssh|node|clients)= ]] || set -- "${1%%=*}" "${1#*=}" "${@:2}"
+    case "$1 ${2-}" in
+      '--on hosts')
+        on=hosts
+        real+=("$(cd -- "$START" && realpath -m -- "${3:-hosts.txt}")")
+        shift $(($# > 2 ? 3 : 2))
+        ;;
+      '--on simulator' | '--on processes') on=$2 && shift 2 ;;
+      --on\ *)
+        echo "lockstep: --on: '${2-}' is no place to run; choose simulator, processes or hosts" >&2
+        exit 64
+        ;;
+      --ssh\ ?*) real+=(--ssh "env -C ${START@Q} $2") && shift 2 ;;
+      --node\ ?* | --clients\ ?*) real+=("$1" "$2") && clients=() && shift 2 ;;
+      *) both+=("$1") && shift ;;
+    esac
+  done
+  if [[ $on == simulator ]]; then both+=("${real[@]}"); else real+=("${clients[@]}"); fi
+}
+
+# The results lie outside of this call's folder, so that the next call can resume the measurement.
+measure() {
+  local scenario=$STUDY/$on/scenario.json
+  [[ -f $scenario ]] || scenario=$STUDY/scenario.json
+  perform sweep "$scenario" --out ../measured --quiet --on "$on" "${real[@]}" "${both[@]}"
+  cp -R -- ../measured/*@"$on"/latest/. sweeps/measured
+}
+
+# These kinds of plot read the trace of a single run.
+needs_trace() { grep -qE '"kind" *: *"(over_time|messages|roles)"' "$@" </dev/null; }
+
+simulate_and_plot() {
+  shopt -s nullglob
+  local figures=("$STUDY"/figure*.json) scenario figure
+  split_flags "$@"
+  for scenario in "$STUDY"/scenario*.json; do
+    perform sweep "$scenario" --out sweeps --quiet "${both[@]}"
+    if needs_trace "${figures[@]}"; then perform run "$scenario" --out runs --quiet "${both[@]}"; fi
+  done
+  [[ $on == simulator ]] || measure
+  for figure in "${figures[@]}"; do
+    if [[ $on == simulator ]] || needs_trace "$figure" || grep -q '"data" *:' "$figure"; then
+      lockstep plot "$figure" --out .
+    else
+      lockstep plot "$figure" sweeps/*-scenario sweeps/measured --out .
+    fi
+  done
+  ((${#figures[@]})) || lockstep plot sweeps/* --name figure --out .
 }
 
 case ${1:---help} in
@@ -59,7 +114,6 @@ home=$PWD/results/studies/${STUDY##*/}
 mkdir -p -- "$home"
 folder=$home/$(date -u +%Y%m%dT%H%M%SZ)-$$
 mkdir -- "$folder"
-# shellcheck disable=SC2034  # for steps.sh
 START=$PWD
 cd -- "$folder"
 # Platforms and stories of the checkout are found as from its root, wherever the study lies.
@@ -70,17 +124,7 @@ if [[ -f $STUDY/steps.sh ]]; then
   # shellcheck source=/dev/null
   source "$STUDY/steps.sh"
 else
-  shopt -s nullglob
-  figures=("$STUDY"/figure*.json)
-  for scenario in "$STUDY"/scenario*.json; do
-    perform sweep "$scenario" --out sweeps --quiet "$@"
-    # These kinds of plot read the trace of a single run.
-    if grep -qE '"kind" *: *"(over_time|messages|roles)"' "${figures[@]}" </dev/null; then
-      perform run "$scenario" --out runs --quiet "$@"
-    fi
-  done
-  for figure in "${figures[@]}"; do lockstep plot "$figure" --out .; done
-  ((${#figures[@]})) || lockstep plot sweeps/* --name figure --out .
+  simulate_and_plot "$@"
 fi
 ln -sfn -- "${folder##*/}" "$home/latest"
 for figure in figure*."${formats%%,*}"; do echo "results/studies/${STUDY##*/}/latest/$figure"; done

@@ -28,6 +28,9 @@ class Regions(Case):
         (self.folder / "tools").mkdir()
         shutil.copy(ROOT / "tools/study.sh", self.folder / "tools")
         (self.folder / "scenarios").symlink_to(ROOT / "scenarios")
+        # The other figures of the study are only simulated, and need the axes that a shorter test replaces.
+        shutil.copytree(ROOT / "scenarios/studies/message_log", self.folder / "message_log",
+                        ignore=shutil.ignore_patterns("scenario_*", "figure_*"))
         words = {"root": ROOT, "python": sys.executable, "programs": PROGRAMS}
         (self.folder / "lockstep").write_text(COMMAND.format(**{key: shlex.quote(str(words[key])) for key in words}))
         (self.folder / "lockstep").chmod(0o755)

@@ -78,7 +78,7 @@ def check_paper(context):
         checks.that(answer.code == 0 and not answer.err, "a paper", answer)
         text = (folder / "paper/report.tex").read_text(encoding="utf-8")
         checks.equal(text.count("\\includegraphics"), 2, "the figures are in it")
-        checks.equal(text.count("\\begin{table"), 1, "the one with numbers has a table, and nothing else has")
+        checks.equal(text.count("\\begin{table"), 2, "the set-up and the figure with numbers have a table")
         answer = program.run("report", sources[0], "--template", "ieee", "--column", "messages_sent", cwd=folder)
         checks.equal((folder / "report-ieee/report.tex").read_text().count("& messages\\_sent &"), 3,
                      "but a column that is named", answer)

@@ -30,6 +30,7 @@ WITHOUT_TRANSCRIPT = {
     **dict.fromkeys(("cluster", "node", "serve", "ctl", "agenda"),
                     "it needs real nodes; the manual's pages show its output, which pages.commands checks"),
     **dict.fromkeys(("demo", "mutants", "library", "test", "install", "package", "wheel"), "it builds programs"),
+    "evaluate": "it prints measured times; the test evaluate checks its output",
     "reproduce": "it takes minutes, and writes results/paper",
 }
 # What ./lockstep runs, without its set-up. Debian's Python has the packages that draw figures.

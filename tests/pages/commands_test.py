@@ -34,7 +34,7 @@ FOLLOWED_ELSEWHERE = ("docs/tutorials/add_a_protocol.md", "docs/how-to/operate.m
                       "docs/tutorials/replicated_register.md", "docs/how-to/upgrade.md")
 # Words of ./lockstep that are none of the program.
 OTHER_WORDS = ("demo", "test", "plot", "reproduce", "study", "mutants", "new", "install", "package", "node", "ctl",
-               "agenda", "wheel", "serve", "saturate", "library", "cluster")
+               "agenda", "wheel", "serve", "saturate", "library", "cluster", "evaluate")
 # The set-up's tools: all is built, and what is not installed stays so. `./lockstep test` selects its tests but
 # runs none, because this script is one of them.
 TOOLS = {"cmake": "", "ctest": "", "ninja": "", "dpkg": "", "sudo": 'exec "$@"',

@@ -33,7 +33,7 @@ from support import Checks  # noqa: E402
 
 # Only a node with certificates has these metrics, so they are looked up in the source.
 NEEDS_CERTIFICATES = ("lockstep_certificate_end_time_seconds", "lockstep_https_certificate_end_time_seconds")
-NEEDS_PLOT_PACKAGES = ("lockstep plot ", "lockstep reproduce ", "lockstep saturate")
+NEEDS_PLOT_PACKAGES = ("lockstep plot ", "lockstep reproduce ", "lockstep saturate", "lockstep evaluate")
 DEFAULTS = {"ansible": "deploy/ansible/roles/lockstep/defaults/main.yml", "helm": "deploy/kubernetes/chart/values.yaml"}
 # Each check must be able to fail.
 NEVER_RELEASED = {
@@ -97,7 +97,7 @@ class Interface:
         program, *words = command.split()
         call = [self.build / program, *words]
         if program == "lockstep":
-            if words in (["plot"], ["reproduce"], ["saturate"]):
+            if words in (["plot"], ["reproduce"], ["saturate"], ["evaluate"]):
                 call = [sys.executable, "-B", "-m", "plots", *words]
             elif words[:1] in (["library"], ["mutants"]):
                 script = "mutants_examples" if words == ["mutants", "examples"] else words[0]

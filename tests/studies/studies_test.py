@@ -25,7 +25,7 @@ SMALLER = {"five_sites": ["--set", "duration=2 s", "--set", "sweep.repeat=1"],
            "calendar": ["--set", "sweep.repeat=1"],
            "chord": ["--set", "sweep.nodes=[64]", "--set", "sweep.repeat=1", "--set", "config.lookups=512",
                      "--set", "config.stabilize_every=30 s"],
-           "message_log": ["--on", "simulator", "--set", 'sweep={"workload.rate": ["10 /s", "30 /s"]}'],
+           "message_log": ["--set", "sweep.repeat=1"],
            "gossip": ["--set", "nodes=1000",
                       "--set", 'sweep={"faults[0].crash": ["0 %", "30 %"], "config.fanout": [3]}'],
            "byzantine_cost": ["--set", "sweep.nodes=[4]", "--set", 'sweep.protocol=["raft"]', "--set", "sweep.repeat=2",
@@ -82,6 +82,7 @@ def check_failures(checks, folder, program):
     sweep = next(folder.glob("results/studies/failover/latest/sweeps/raft-scenario"))
     checks.equal(program.run("sweep", sweep, "--status").code, 1, "--status judges it as well")
     checks.equal((sweep / "latest/claims.csv").read_text().count(",false"), 3, "at each protocol")
+    checks.equal(study(folder, "regions", "--on", "cloud").returncode, 64, "no such place to run")
     checks.equal(study(folder, "nothing").returncode, 64, "no such study")
 
 

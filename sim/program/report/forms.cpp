@@ -8,6 +8,7 @@
 #include "sim/base/process/programs.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/report/comparison/latex.hpp"
+#include "sim/report/comparison/plot_svg.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -88,17 +89,18 @@ int write_ieee(const Overview& overview, const std::string& folder) {
   fs::create_directories(fs::path(folder) / "figures", error);
   if (error) return cannot_write(folder);
   std::vector<std::string> files;
-  for (const auto& [name, svg, numbers, method] : overview.figures) {
+  for (const Overview::Figure& figure : overview.figures) {
     files.push_back(fmt::format("figures/figure-{}.pdf", files.size() + 1));
     const std::string path = (fs::path(folder) / files.back()).string();
     const End end = run_tool({"env", "SOURCE_DATE_EPOCH=0", "rsvg-convert", "--format", "pdf",
                               "--output", path},
-                             svg)
+                             cropped_plot(figure.svg))
                         .end;
     if (end.code == no_such_tool)
       return missing("rsvg-convert", "librsvg2-bin (Debian, Ubuntu) or librsvg (conda-forge)");
     if (end == End{}) continue;
-    fmt::print(stderr, "{}: rsvg-convert cannot draw it; leave it out or draw it again\n", name);
+    fmt::print(stderr, "{}: rsvg-convert cannot draw it; leave it out or draw it again\n",
+               figure.name);
     return exit_bad_scenario;
   }
   if (files.empty() && overview.tables.empty())

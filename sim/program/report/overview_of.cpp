@@ -5,15 +5,14 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <set>
-#include <sstream>
 
 #include "sim/base/file_extension.hpp"
-#include "sim/base/stats/table.hpp"
 #include "sim/program/report/chosen_columns.hpp"
+#include "sim/program/report/outline.hpp"
+#include "sim/program/report/result_files.hpp"
 #include "sim/program/results/stamps.hpp"
 #include "sim/program/results/sweep/home.hpp"
 #include "sim/program/results/tables/result_remarks.hpp"
@@ -31,55 +30,11 @@ using OrderedJson = nlohmann::ordered_json;
 // A page of 50 runs stays below 5 MB: so many diagrams, each of the steps around what broke.
 constexpr std::size_t most_diagrams = 8, most_figures = 24, largest_figure = 1u << 20;
 
-std::string part_of_result(const fs::path& file) {
-  std::ifstream in(file, std::ios::binary);
-  std::ostringstream text;
-  if (!in || fs::is_directory(file) || (in.peek() != EOF && !(text << in.rdbuf())))
-    throw NoRun(fmt::format("{}: cannot be read; name a folder that lockstep run or sweep wrote",
-                            file.string()));
-  return text.str();
-}
-
-OrderedJson json_of_result(const fs::path& file) {
-  OrderedJson value = OrderedJson::parse(part_of_result(file), nullptr, false);
-  if (!value.is_object())
-    throw BrokenRun(fmt::format("{}: not a JSON object; run the scenario again", file.string()));
-  return value;
-}
-
-TextTable cells_of_result(const fs::path& file) {
-  try {
-    const Table table(part_of_result(file));
-    TextTable rows{table.header()};
-    for (std::size_t row = 0; row < table.size(); ++row) rows.push_back(table.fields(row));
-    return rows;
-  } catch (const TableRefused& refused) {
-    throw BrokenRun(fmt::format("{}: {}; make it again", file.string(), refused.what()));
-  }
-}
-
-// A member as text; "" where there is none.
-std::string said(const OrderedJson& object, const char* name) {
-  const auto found = object.find(name);
-  if (found == object.end() || found->is_null()) return "";
-  return found->is_string() ? found->get<std::string>() : found->dump();
-}
-
 // The runs of one scenario: their figures and latencies are told together.
 struct Pool {
   Grouped figures, latencies;
   OrderedJson manifest;  // of the last one
 };
-
-// Those that a sweep compares, or its only one.
-std::string protocols_of(const Grouped& runs, const OrderedJson& manifest) {
-  const auto axis = std::find(runs.by.begin(), runs.by.end(), "protocol");
-  if (axis == runs.by.end()) return said(manifest, "protocol");
-  std::set<std::string> names;
-  for (const Group& group : runs.groups)
-    names.insert(group.key[static_cast<std::size_t>(axis - runs.by.begin())]);
-  return fmt::format("{}", fmt::join(names, ", "));
-}
 
 // By their numbers, as claims.csv has them: "nodes = 5, protocol = raft".
 std::map<std::string, std::string> points_in_words(const Grouped& runs) {
@@ -97,7 +52,7 @@ void add_figures(Grouped& to, const OrderedJson& summary) {
   if (to.groups.empty()) to.groups.push_back({});
   Group& group = to.groups[0];
   ++group.runs;
-  group.not_passed += said(summary, "verdict") != "pass";
+  group.not_passed += member_text(summary, "verdict") != "pass";
   const OrderedJson figures = summary.value("figures", OrderedJson::object());
   const auto bounds = summary.value("lower_bounds", std::set<std::string>());
   for (const auto& [name, value] : figures.items()) {
@@ -202,6 +157,9 @@ class Collector {
 
   void add(const fs::path& result) {
     if (has_extension(result.string(), ".svg")) return add_figure(result);
+    if (has_extension(result.string(), ".json") && !fs::is_directory(result))
+      return add_outline(read_outline(result));
+    if (is_study_result(result)) return add_outline(outline_of_study(result));
     if (fs::exists(result / "experiment.json")) return add_experiment(result);
     if (fs::exists(result / "summary.json"))
       add_run(result);
@@ -228,25 +186,86 @@ class Collector {
     remarks_.print();
     page_.remarks = remarks_.lines();
     const std::size_t count = page_.questions.size();
-    page_.title = count == 1
-                      ? page_.questions[0].title
-                      : fmt::format("{} {}", count, wanted_.paper ? "experiments" : "scenarios");
+    if (page_.title.empty())
+      page_.title = count == 1
+                        ? page_.questions[0].title
+                        : fmt::format("{} {}", count, wanted_.paper ? "experiments" : "scenarios");
     return std::move(page_);
   }
 
  private:
+  void add_outline(const Outline& outline) {
+    if (!outline.title.empty()) page_.title = outline.title;
+    if (!outline.abstract.empty()) page_.abstract = outline.abstract;
+    if (!outline.introduction.empty()) page_.introduction = outline.introduction;
+    for (const Outline::Part& listed : outline.parts) {
+      Overview::Part part{listed.title, listed.text};
+      for (const auto& [file, results] : listed.figures) {
+        const std::vector<std::size_t> shown = add_results(results, part);
+        const std::size_t place = page_.figures.size();
+        add_figure(file);
+        if (place == page_.figures.size()) continue;
+        page_.figures[place].set_ups = shown;
+        part.figures.push_back(place);
+      }
+      add_results(listed.results, part);
+      if (part.title.empty() && !part.set_ups.empty())
+        part.title = page_.set_ups[part.set_ups[0]].question.title;
+      page_.parts.push_back(std::move(part));
+    }
+  }
+
+  // Returns their set-ups. A result that several figures show counts once.
+  std::vector<std::size_t> add_results(const std::vector<fs::path>& results, Overview::Part& part) {
+    std::vector<std::size_t> set_ups;
+    for (const fs::path& result : results) {
+      const fs::path known = fs::weakly_canonical(result);
+      if (!set_up_of_.contains(known)) {
+        if (fs::exists(result / "summary.json"))
+          add_run(result);
+        else if (fs::exists(result / "runs.csv"))
+          add_sweep(result);
+        else
+          throw NoRun(
+              fmt::format("{}: holds no run or sweep; correct the outline", result.string()));
+      }
+      set_ups.push_back(set_up_of_.at(known));
+      if (std::ranges::count(part.set_ups, set_ups.back()) == 0)
+        part.set_ups.push_back(set_ups.back());
+    }
+    return set_ups;
+  }
+
+  void add_set_up(const fs::path& folder, Overview::Question question, OrderedJson scenario,
+                  std::size_t runs, std::size_t not_passed) {
+    ask(question);
+    scenario.erase("seed");
+    const auto [at, is_new] =
+        place_of_scenario_.emplace(question.title + scenario.dump(), page_.set_ups.size());
+    if (is_new) page_.set_ups.push_back({std::move(question)});
+    page_.set_ups[at->second].runs += runs;
+    page_.set_ups[at->second].not_passed += not_passed;
+    set_up_of_[fs::weakly_canonical(folder)] = at->second;
+  }
+
   void add_run(const fs::path& folder) {
     const OrderedJson manifest = json_of_result(folder / "manifest.json");
     const OrderedJson summary = json_of_result(folder / "summary.json");
     // Runs of the two worlds are not told together.
-    const bool real = said(manifest, "fabric") == "processes";
+    const bool real = member_text(manifest, "fabric") == "processes";
     page_.real_runs += real;
-    const std::string title = said(summary, "title") + (real ? " (real nodes)" : "");
-    const std::string verdict = said(summary, "verdict");
-    ask({title, said(summary, "why"), said(summary, "source"), said(summary, "protocol"),
-         manifest.value("effective_scenario", OrderedJson::object()).dump(2)});
+    const std::string title = member_text(summary, "title") + (real ? " (real nodes)" : "");
+    const std::string verdict = member_text(summary, "verdict");
+    const OrderedJson scenario = manifest.value("effective_scenario", OrderedJson::object());
+    OrderedJson once = scenario;  // a single run ignores the sweep of its scenario
+    once.erase("sweep");
+    add_set_up(folder,
+               {title, member_text(summary, "why"), member_text(summary, "source"),
+                member_text(summary, "protocol"), (wanted_.paper ? once : scenario).dump(2)},
+               once, 1, verdict == "pass" ? 0 : 1);
     page_.results.rows.push_back({folder.string(), title, "1", verdict == "pass" ? "0" : "1",
-                                  verdict, said(summary, "seed"), said(summary, "digest")});
+                                  verdict, member_text(summary, "seed"),
+                                  member_text(summary, "digest")});
     judge(verdict);
     describe(folder, manifest);
     if (std::find(order_.begin(), order_.end(), title) == order_.end()) order_.push_back(title);
@@ -265,17 +284,18 @@ class Collector {
 
   void add_experiment(const fs::path& folder) {
     const OrderedJson told = json_of_result(folder / "experiment.json");
-    const std::string title = said(told, "title"), verdict = said(told, "verdict");
-    ask({title, said(told, "why"), "", said(told, "protocol"), said(told, "method")});
+    const std::string title = member_text(told, "title"), verdict = member_text(told, "verdict");
+    ask({title, member_text(told, "why"), "", member_text(told, "protocol"),
+         member_text(told, "method")});
     page_.results.rows.push_back(
         {folder.string(), title, "1", verdict == "pass" ? "0" : "1", verdict, "", ""});
     ++page_.real_runs;
     judge(verdict);
-    page_.commands.rows.push_back({folder.string(), said(told, "command"), ""});
+    page_.commands.rows.push_back({folder.string(), member_text(told, "command"), ""});
     if (const auto flaws = told.at("flaws").get<std::vector<std::string>>(); !flaws.empty())
       page_.broken.push_back({folder.string(), flaws, ""});
-    const std::string name = fs::path(said(told, "experiment")).filename().string();
-    add_figure(folder / (name + ".svg"), said(told, "method"));
+    const std::string name = fs::path(member_text(told, "experiment")).filename().string();
+    add_figure(folder / (name + ".svg"), member_text(told, "method"));
     if (!wanted_.paper)
       page_.tables.push_back({title, cells_of_result(folder / (name + ".csv")), ""});
   }
@@ -290,15 +310,20 @@ class Collector {
     OrderedJson manifest = OrderedJson::object();
     if (fs::exists(folder / "manifest.json")) manifest = json_of_result(folder / "manifest.json");
     const OrderedJson scenario = manifest.value("effective_scenario", OrderedJson::object());
-    const std::string title = scenario.contains("title") ? said(scenario, "title") : name;
-    ask({title, said(scenario, "why"), said(scenario, "source"), protocols_of(runs, manifest),
-         scenario.dump(2)});
+    const bool real = member_text(manifest, "fabric") == "processes";
+    page_.real_runs += real ? runs.rows : 0;
+    const std::string title = (scenario.contains("title") ? member_text(scenario, "title") : name) +
+                              (real ? " (real nodes)" : "");
+    add_set_up(folder,
+               {title, member_text(scenario, "why"), member_text(scenario, "source"),
+                protocols_of_sweep(runs, manifest), scenario.dump(2)},
+               scenario, runs.rows, runs.not_passed);
     const bool held = add_claims(title, runs);
     std::string verdict = runs.not_passed == 0 && held ? "pass" : "violated";
-    if (said(manifest, "verdict") == "undecided") verdict = "undecided";
+    if (member_text(manifest, "verdict") == "undecided") verdict = "undecided";
     page_.results.rows.push_back({folder.string(), title, std::to_string(runs.rows),
-                                  std::to_string(runs.not_passed), verdict, said(manifest, "seed"),
-                                  ""});
+                                  std::to_string(runs.not_passed), verdict,
+                                  member_text(manifest, "seed"), ""});
     judge(verdict);
     if (!manifest.empty()) describe(folder, manifest);
     add_table(title + ": " + folder.string(), std::move(runs), manifest);
@@ -345,20 +370,20 @@ class Collector {
   void describe(const fs::path& folder, const OrderedJson& manifest) {
     std::vector<std::string> row;
     for (const char* name : {"lockstep", "commit", "compiler", "build_type", "fabric"})
-      row.push_back(said(manifest, name));
+      row.push_back(member_text(manifest, name));
     auto& rows = page_.environment.rows;
     if (std::find(rows.begin(), rows.end(), row) == rows.end()) rows.push_back(row);
     page_.commands.rows.push_back(
-        {folder.string(), said(manifest, "command"), said(manifest, "digest")});
+        {folder.string(), member_text(manifest, "command"), member_text(manifest, "digest")});
   }
 
   void add_broken(const fs::path& folder, const OrderedJson& manifest, const OrderedJson& summary) {
     Overview::Broken broken{folder.string(), {}, ""};
     for (const auto& one : summary.value("violations", OrderedJson::array()))
-      broken.texts.push_back(
-          fmt::format("{}: {} {}", said(one, "rule"), said(one, "node"), said(one, "text")));
+      broken.texts.push_back(fmt::format("{}: {} {}", member_text(one, "rule"),
+                                         member_text(one, "node"), member_text(one, "text")));
     // A claim of the scenario that did not come true breaks no rule, and has its reason.
-    if (broken.texts.empty() && said(summary, "verdict") != "pass")
+    if (broken.texts.empty() && member_text(summary, "verdict") != "pass")
       for (const auto& reason : summary.value("reasons", OrderedJson::array()))
         broken.texts.push_back(reason.is_string() ? reason.get<std::string>() : reason.dump());
     if (broken.texts.empty()) return;
@@ -383,8 +408,10 @@ class Collector {
     // Beside a figure's table, which may tell the like of a window of time, it says what it means.
     const OrderedJson known = manifest.value("figures", OrderedJson::object());
     for (const std::string& column : chosen.columns) {
-      if (wanted_.paper && known.contains(column))
-        note += fmt::format("; {}: {}", column, said(known[column], "meaning"));
+      if (!wanted_.paper || !known.contains(column)) continue;
+      const std::string unit = member_text(known[column], "unit");
+      note += fmt::format("; {}{}: {}", column, unit.empty() ? "" : " (" + unit + ")",
+                          member_text(known[column], "meaning"));
     }
     std::erase(note, '`');
     // A paper rounds all its tables alike, from as many digits as the CSV of a figure has.
@@ -392,9 +419,10 @@ class Collector {
   }
 
   void add_figure(const fs::path& file, const std::string& method = "") {
-    if (page_.figures.size() >= most_figures) return;
+    // A paper does not contain its figures, so it needs no limit.
+    if (!wanted_.paper && page_.figures.size() >= most_figures) return;
     const std::string svg = part_of_result(file);
-    if (svg.size() > largest_figure) return;
+    if (!wanted_.paper && svg.size() > largest_figure) return;
     page_.figures.push_back({file.filename().string(), svg, {}, method});
     const fs::path numbers = fs::path(file).replace_extension(".csv");
     if (wanted_.paper && fs::exists(numbers))
@@ -416,6 +444,9 @@ class Collector {
   Overview page_;
   std::vector<std::string> order_;  // titles of scenarios with runs
   std::map<std::string, Pool> pools_;
+  // Places in page_.set_ups.
+  std::map<fs::path, std::size_t> set_up_of_;
+  std::map<std::string, std::size_t> place_of_scenario_;
 };
 
 }  // namespace

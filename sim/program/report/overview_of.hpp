@@ -1,6 +1,6 @@
 // What several results say together, for a page (sim/report/comparison/overview.hpp). A result is a
-// run's folder, a sweep's folder, or a figure: a file that ends in .svg. Figures that lie in a
-// folder, or in `figures` in it, come with it.
+// folder of a run, a sweep or a study, a figure (.svg), or an outline (.json). Figures that lie in
+// a folder, or in `figures` in it, come with it.
 #pragma once
 
 #include <string>

@@ -52,7 +52,8 @@ Word report_word() {
             "Combine runs, sweeps and plots into one report. The output is a self-contained HTML "
             "page, a PDF, or a LaTeX draft of a paper.");
   auto& flags = word.keep<PageFlags>();
-  word.argument("RESULTS", flags.results, "run, sweep and experiment folders, and .svg files");
+  word.argument("RESULTS", flags.results,
+                "run, sweep, study and experiment folders, .svg files, and outlines");
   word.flag("-o, --out FILE", flags.out,
             "output file (default: report.html; a name ending in .pdf gives a PDF); with "
             "--template, output folder (default: report-ieee)");

@@ -5,23 +5,31 @@
 
 #include <algorithm>
 #include <charconv>
+#include <functional>
 #include <sstream>
 #include <string_view>
 
 #include "core/base/check.hpp"
-#include "sim/report/comparison/figure_table.hpp"
+#include "sim/report/comparison/latex_figures.hpp"
+#include "sim/report/comparison/latex_tables.hpp"
 #include "sim/report/comparison/latex_text.hpp"
 #include "sim/report/comparison/paper_texts.hpp"
 #include "sim/report/comparison/put.hpp"
+#include "sim/report/comparison/set_up_text.hpp"
 
 namespace lockstep::sim {
 namespace {
 
-constexpr std::size_t most_rows = 40;            // of a page
-constexpr std::size_t most_narrow_letters = 95;  // across a table in one column
-constexpr std::size_t highest_figure = 260;      // points
-// So many protocols, questions and findings get their room before the figures do.
+// So many questions and findings get their room before the figures do.
 constexpr std::size_t before_figures = 3;
+
+// Places within the section of the experiments, which begins with the set-up.
+constexpr std::size_t first_figure_place = 1, statistics_place = SIZE_MAX - 1,
+                      remarks_place = SIZE_MAX;
+
+// LaTeX prints a broad float on a later page at the earliest. Those of a paper with parts therefore
+// follow the architecture, and then share out among the pages on which the experiments stand.
+constexpr std::size_t after_architecture = 1;
 
 std::vector<std::string> protocols_in(const Overview& overview) {
   std::vector<std::string> names;
@@ -49,6 +57,19 @@ std::uint64_t total_of(const Overview::Table& table, std::string_view name) {
   return total;
 }
 
+std::string builds_in_words(const Overview& overview) {
+  PageText out;
+  const auto& builds = overview.environment.rows;
+  for (std::size_t r = 1; r < builds.size(); ++r) {
+    put(out, "The runs used");
+    for (std::size_t c = 0; c < builds[r].size(); ++c)
+      put(out, "{} {} {}", c == 0 ? "" : ",", escaped_latex(builds[0][c]),
+          escaped_latex(builds[r][c]));
+    put(out, ".\n");
+  }
+  return fmt::to_string(out);
+}
+
 void add_totals(Paper& paper, const Overview& overview) {
   const std::uint64_t runs = total_of(overview.results, "runs");
   if (runs == 0) return;
@@ -56,7 +77,7 @@ void add_totals(Paper& paper, const Overview& overview) {
   std::string how;
   if (const auto simulated = runs - overview.real_runs; simulated > 0) {
     kinds.push_back(fmt::format("{} simulation{}", simulated, simulated == 1 ? "" : "s"));
-    how = "A simulation is decided by its scenario file and its seed. ";
+    how = "A scenario file and a seed determine each simulation. ";
   }
   if (const auto real = overview.real_runs; real > 0) {
     kinds.push_back(fmt::format("{} experiment{} on real nodes", real, real == 1 ? "" : "s"));
@@ -65,15 +86,33 @@ void add_totals(Paper& paper, const Overview& overview) {
   paper.add(Section::abstract,
             paragraph_piece(fmt::format("We ran {}; the verdict is: {}.", fmt::join(kinds, " and "),
                                         escaped_latex(overview.verdict))));
-  paper.add(Section::experiments, paragraph_piece(how + "The supplement says how to repeat each."));
+  paper.add(Section::experiments, {how, paragraph_piece(how).height});
   paper.add(Section::conclusions,
             paragraph_piece(fmt::format("Runs that passed their checks: {} of {}.",
                                         runs - total_of(overview.results, "not passed"), runs)));
 }
 
-void add_question(Paper& paper, const Overview& overview, const Overview::Question& question) {
-  std::string text =
-      fmt::format("\\textbf{{{}}}. {}", escaped_latex(question.title), escaped_latex(question.why));
+void add_set_up(Paper& paper, const Overview& overview) {
+  if (!overview.parts.empty()) paper.add(Section::experiments, {"\\subsection{Set-up}\n", 24});
+  add_totals(paper, overview);
+  if (const std::string builds = builds_in_words(overview); !builds.empty())
+    paper.add(Section::experiments, {builds, paragraph_piece(builds).height});
+  const std::vector<PaperPiece> tables = set_up_pieces(overview.set_ups);
+  if (!tables.empty() && paper.has_room_for({"", tables[0].height + 24}))
+    paper.add(Section::experiments,
+              paragraph_piece("Table~\\ref{setup} states the scenarios. A setting that it does not "
+                              "name has its default value."));
+  for (const PaperPiece& table : tables)
+    paper.add(Section::architecture, table, after_architecture);
+}
+
+// `name` and `figures` are LaTeX, and may be empty.
+PaperPiece question_piece(Paper& paper, const Overview& overview,
+                          const Overview::Question& question, const std::string& name,
+                          const std::string& figures) {
+  std::string text = fmt::format("\\textit{{{}}}", escaped_latex(question.title));
+  if (!name.empty()) text += fmt::format(" ({}{}{})", name, figures.empty() ? "" : ", ", figures);
+  text += ". " + escaped_latex(question.why);
   if (!question.source.empty()) {
     const auto& all = overview.questions;
     const auto first = std::find_if(all.begin(), all.end(),
@@ -82,100 +121,102 @@ void add_question(Paper& paper, const Overview& overview, const Overview::Questi
     paper.know_source(key, escaped_latex(question.source));
     text += fmt::format("~\\cite{{{}}}", key);
   }
-  paper.add(Section::introduction, paragraph_piece(text));
-  paper.add_to_supplement(Section::scenarios, listing_piece(question.title, question.set_up));
+  return paragraph_piece(text);
 }
 
-void put_rows(PageText& out, const Overview::Table& table, std::size_t from, std::size_t until) {
-  const auto& rows = table.rows;
-  put(out, "\\fit{{\\footnotesize\\begin{{tabular}}{{");
-  for (const std::string& cell : rows[1])
-    put(out, "{}", cell.empty() || looks_like_number(cell) ? 'r' : 'l');
-  put(out, "}}\n\\hline\n");
-  const auto put_row = [&](const std::vector<std::string>& row) {
-    for (std::size_t c = 0; c < rows[1].size(); ++c)
-      put(out, "{}{}", c == 0 ? "" : " & ",
-          c < row.size() ? escaped_latex(rounded_cell(row[c])) : "");
-    put(out, " \\\\\n");
-  };
-  put_row(rows[0]);
-  put(out, "\\hline\n");
-  for (std::size_t r = from; r < until; ++r) put_row(rows[r]);
-  put(out, "\\hline\n\\end{{tabular}}}}\n");
-}
-
-bool is_broad(const Overview::Table& table) {
-  std::size_t letters = 0;
-  for (std::size_t c = 0; c < std::min(table.rows[0].size(), table.rows[1].size()); ++c)
-    letters += 3 + std::max(table.rows[0][c].size(), rounded_cell(table.rows[1][c]).size());
-  return letters > most_narrow_letters;
-}
-
-// What a float takes of columns. Beside one of more than half a page no second one may fit.
-std::size_t float_height(std::size_t content, std::size_t caption_letters, bool broad) {
-  const std::size_t columns = broad ? 2 : 1;
-  const std::size_t height = content + 45 + 10 * caption_letters / (55 * columns);
-  return columns * (height > 336 ? std::max<std::size_t>(height, 672) : height);
-}
-
-// `caption` is LaTeX.
-PaperPiece table_piece(const Overview::Table& table, std::string_view caption) {
-  if (table.rows.size() < 2) return {};
-  const std::string_view name = is_broad(table) ? "table*" : "table";
-  PageText out;
-  std::size_t height = 0;
-  for (std::size_t from = 1; from < table.rows.size(); from += most_rows) {
-    const std::size_t until = std::min(from + most_rows, table.rows.size());
-    put(out, "\\begin{{{}}}[!htbp]\n\\centering\n\\caption{{{}{}{}}}\n", name, caption,
-        from > 1 ? " (continued)" : "",
-        table.note.empty() ? "" : fmt::format("; {}", escaped_latex(table.note)));
-    put_rows(out, table, from, until);
-    put(out, "\\end{{{}}}\n", name);
-    height +=
-        float_height(10 * (until - from + 1), caption.size() + table.note.size(), is_broad(table));
+// The questions of the parts stand in their subsections.
+void add_question(Paper& paper, const Overview& overview, const Overview::Question& question) {
+  std::vector<std::string> names;
+  bool is_known = false;
+  for (std::size_t place = 0; place < overview.set_ups.size(); ++place) {
+    const Overview::Question& own = overview.set_ups[place].question;
+    if (own.title != question.title || own.protocol != question.protocol) continue;
+    is_known = true;
+    const auto has_it = [&](const auto& part) {
+      return std::ranges::count(part.set_ups, place) > 0;
+    };
+    if (std::ranges::none_of(overview.parts, has_it)) names.push_back(name_of_set_up(place));
   }
-  if (is_broad(table)) return {"", height, fmt::to_string(out)};
-  return {fmt::to_string(out), height};
+  if (!is_known)
+    paper.add_to_supplement(Section::scenarios, listing_piece(question.title, question.set_up));
+  if (!is_known || !names.empty())
+    paper.add(Section::introduction, question_piece(paper, overview, question,
+                                                    fmt::format("{}", fmt::join(names, ", ")), ""));
 }
 
-// Its width or height; 0 where it does not say.
-std::size_t extent_of(std::string_view svg, std::string_view name) {
-  svg = svg.substr(0, svg.find('>', svg.find("<svg")));
-  const std::string mark = fmt::format(" {}=\"", name);
-  std::size_t extent = 0;
-  if (const auto at = svg.find(mark); at != svg.npos)
-    std::from_chars(svg.data() + at + mark.size(), svg.data() + svg.size(), extent);
-  return extent;
+void add_opening(Paper& paper, const Overview& overview) {
+  std::string summary = escaped_latex(overview.abstract) + "\n";
+  if (overview.abstract.empty()) {
+    summary.clear();
+    for (std::size_t i = 0; i < std::min(before_figures, overview.questions.size()); ++i)
+      summary += escaped_latex(overview.questions[i].why) + "\n";
+  }
+  paper.add(Section::abstract, {summary, paragraph_piece(summary).height});
+  if (!overview.introduction.empty())
+    paper.add(Section::introduction, paragraph_piece(escaped_latex(overview.introduction)));
 }
 
-// With its table, so that both stand in one document.
-PaperPiece figure_piece(const Overview& overview, std::size_t place, const std::string& file) {
-  const Overview::Figure& figure = overview.figures[place];
-  const std::size_t width = extent_of(figure.svg, "width"),
-                    height = extent_of(figure.svg, "height");
-  const bool broad = width > 380;  // its letters would be too small in a column of 252 pt
-  const std::size_t shown = width == 0 || height == 0
-                                ? highest_figure
-                                : std::min(highest_figure, height * (broad ? 516 : 252) / width);
-  const std::string caption = escaped_latex(caption_of(figure));
-  const PaperPiece table =
-      table_piece(table_of_figure(figure.numbers, overview.tables.empty()),
-                  fmt::format("The numbers of Fig.~\\ref{{figure{}}}", place + 1));
-  PaperPiece piece;
-  if (!figure.method.empty())
-    piece = paragraph_piece(fmt::format("\\textbf{{{}}} (Fig.~\\ref{{figure{}}}). {}", caption,
-                                        place + 1, escaped_latex(figure.method)));
-  piece.latex += fmt::format("% Figure~\\ref{{figure{}}} shows that ...\n", place + 1);
-  if (figure.numbers.rows.empty())
-    piece.latex += "% It has no table: the CSV that lockstep plot writes was not beside it.\n";
-  (broad ? piece.broad : piece.latex) += fmt::format(
-      "\\begin{{{0}}}[!htbp]\n\\centering\n"
-      "\\includegraphics[width=\\linewidth,height={4}pt,keepaspectratio]{{{1}}}\n"
-      "\\caption{{{2}}}\n\\label{{figure{3}}}\n\\end{{{0}}}\n",
-      broad ? "figure*" : "figure", file, caption, place + 1, highest_figure);
-  return {piece.latex + table.latex + "\n",
-          piece.height + float_height(shown, caption.size(), broad) + table.height,
-          piece.broad + table.broad};
+// Its heading, its text and its figures. Returns the figures, for their tables.
+PartFigures add_part(Paper& paper, const Overview& overview, std::size_t number,
+                     const std::vector<std::string>& files, std::size_t place) {
+  const Overview::Part& part = overview.parts[number];
+  PartFigures figures = figures_of_part(overview, number, files);
+  PaperPiece whole{fmt::format("\\subsection{{{}}}\n", escaped_latex(part.title)), 24};
+  const auto append = [&](const PaperPiece& piece) {
+    whole.latex += piece.latex;
+    whole.height += piece.height;
+  };
+  if (!part.text.empty()) append(paragraph_piece(escaped_latex(part.text)));
+  for (const std::size_t set_up : part.set_ups) {
+    std::vector<std::string> shown;
+    for (const auto& [figure, reference] : figures.references) {
+      if (std::ranges::count(overview.figures[figure].set_ups, set_up) > 0)
+        shown.push_back(reference);
+    }
+    append(question_piece(paper, overview, overview.set_ups[set_up].question,
+                          name_of_set_up(set_up),
+                          shown.empty() ? "" : fmt::format("Fig.~{}", fmt::join(shown, ", "))));
+  }
+  whole.latex += "% The figures show that ...\n";
+  PaperPiece together = whole;
+  together.latex += figures.floats.latex;
+  together.height += figures.floats.height;
+  figures.is_in_paper = paper.has_room_for(together);
+  if (figures.is_in_paper) paper.add(Section::architecture, figures.floats, after_architecture);
+  paper.add(Section::experiments, figures.is_in_paper ? whole : together, place);
+  return figures;
+}
+
+// All figures get their room before any table does.
+void add_figures(Paper& paper, const Overview& overview, const std::vector<std::string>& files,
+                 const std::function<void()>& add_before_tables) {
+  const auto place_of_figure = [](std::size_t figure) { return first_figure_place + figure; };
+  const auto place_of_part = [&](std::size_t part) { return place_of_figure(files.size() + part); };
+  std::vector<PartFigures> parts;
+  for (std::size_t i = 0; i < overview.parts.size(); ++i)
+    parts.push_back(add_part(paper, overview, i, files, place_of_part(i)));
+  std::vector<bool> stands_in_paper(files.size(), false);
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    if (std::ranges::any_of(parts, [&](const auto& part) { return part.references.contains(i); }))
+      continue;
+    const PaperPiece figure = figure_piece(overview, i, files[i]);
+    stands_in_paper[i] = paper.has_room_for(figure);
+    paper.add(Section::experiments, figure, place_of_figure(i));
+  }
+  add_before_tables();
+  // A reference cannot lead from one document into the other.
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    if (parts[i].is_in_paper && paper.has_room_for(parts[i].values))
+      paper.add(Section::experiments, parts[i].values, place_of_part(i));
+  }
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    const PaperPiece table = numbers_piece(overview, i, true);
+    if (stands_in_paper[i] && paper.has_room_for(table))
+      paper.add(Section::experiments, table, place_of_figure(i));
+    else
+      paper.add_to_supplement(Section::experiments, numbers_piece(overview, i, false),
+                              place_of_figure(i));
+  }
 }
 
 PaperPiece claim_piece(const Overview::Claim& claim) {
@@ -187,8 +228,27 @@ PaperPiece claim_piece(const Overview::Claim& claim) {
                                                  : "does not hold"));
 }
 
+// A paper of several parts has too many assertions to list those that hold.
+void add_claims(Paper& paper, const Overview& overview, std::size_t from, std::size_t until) {
+  const auto holds = [](const Overview::Claim& claim) { return claim.held == claim.points; };
+  const bool is_brief = !overview.parts.empty();
+  if (is_brief && from == 0 && !overview.claims.empty())
+    paper.add(Section::conclusions,
+              paragraph_piece(fmt::format("Assertions about the sweeps that hold: {} of {}.",
+                                          std::ranges::count_if(overview.claims, holds),
+                                          overview.claims.size())));
+  for (std::size_t i = from; i < std::min(until, overview.claims.size()); ++i) {
+    const Overview::Claim& claim = overview.claims[i];
+    if (is_brief && holds(claim))
+      paper.add_to_supplement(Section::conclusions, claim_piece(claim));
+    else
+      paper.add(Section::conclusions, claim_piece(claim));
+  }
+}
+
 PaperPiece remark_piece(const std::string& line) {
-  return paragraph_piece(fmt::format("Lockstep reported: ``{}''.", escaped_latex(line)));
+  return {fmt::format("{{\\footnotesize Lockstep reported: ``{}''.\\par}}\n", escaped_latex(line)),
+          9 * (line.size() / 68 + 1)};
 }
 
 PaperPiece broken_piece(const Overview::Broken& broken) {
@@ -199,15 +259,7 @@ PaperPiece broken_piece(const Overview::Broken& broken) {
 
 PaperPiece commands_piece(const Overview& overview) {
   PageText out;
-  const auto& builds = overview.environment.rows;
-  for (std::size_t r = 1; r < builds.size(); ++r) {
-    put(out, "Run with");
-    for (std::size_t c = 0; c < builds[r].size(); ++c)
-      put(out, "{} {} {}", c == 0 ? "" : ",", escaped_latex(builds[0][c]),
-          escaped_latex(builds[r][c]));
-    put(out, ".\n");
-  }
-  if (overview.commands.rows.size() < 2) return {fmt::to_string(out)};
+  if (overview.commands.rows.size() < 2) return {};
   put(out, "\\begin{{itemize}}\\footnotesize\\raggedright\n");
   for (std::size_t r = 1; r < overview.commands.rows.size(); ++r) {
     put(out, "\\item");
@@ -224,33 +276,45 @@ Paper paper_of(const Overview& overview, const std::vector<std::string>& figures
   check(figures.size() == overview.figures.size(), "a file a figure");
   const std::vector<std::string> protocols = protocols_in(overview);
   std::string keywords = "distributed algorithms";
-  for (const auto& protocol : protocols) keywords += ", " + escaped_latex(protocol);
+  for (std::string protocol : protocols) {
+    std::ranges::replace(protocol, '_', ' ');
+    keywords += ", " + escaped_latex(protocol);
+  }
   Paper paper(escaped_latex(overview.title), keywords);
-  std::set<std::string> told;
   const auto add_words = [&](std::size_t from, std::size_t until) {
     const auto each = [&](const auto& list, const auto& add) {
       for (std::size_t i = from; i < std::min(until, list.size()); ++i) add(list[i]);
     };
     each(overview.broken, [&](const auto& one) { paper.add(Section::broken, broken_piece(one)); });
-    each(overview.remarks,
-         [&](const auto& one) { paper.add(Section::experiments, remark_piece(one)); });
-    each(overview.claims,
-         [&](const auto& one) { paper.add(Section::conclusions, claim_piece(one)); });
+    each(overview.remarks, [&](const auto& one) {
+      paper.add(Section::experiments, remark_piece(one), remarks_place);
+    });
+    add_claims(paper, overview, from, until);
     each(overview.questions, [&](const auto& one) { add_question(paper, overview, one); });
-    each(protocols, [&](const auto& one) { add_paper_text(paper, one, told); });
   };
-  for (std::size_t i = 0; i < std::min(before_figures, overview.questions.size()); ++i) {
-    const std::string why = escaped_latex(overview.questions[i].why);
-    paper.add(Section::abstract, {why + "\n", paragraph_piece(why).height});
-  }
-  add_totals(paper, overview);
+  std::size_t in_parts = 0;
+  for (const auto& part : overview.parts) in_parts += part.figures.size();
+  if (in_parts > 0 && in_parts >= figures.size()) paper.use_sixth_page();
+  add_opening(paper, overview);
+  std::set<std::string> told;
+  add_set_up(paper, overview);
   add_paper_text(paper, "report", told);
+  for (const std::string& protocol : protocols) add_paper_text(paper, protocol, told);
+  if (!overview.parts.empty() && !overview.remarks.empty())
+    paper.add(Section::experiments, {"\\subsection{Warnings and notes}\n", 24}, remarks_place);
   add_words(0, before_figures);
-  for (std::size_t i = 0; i < figures.size(); ++i)
-    paper.add(Section::experiments, figure_piece(overview, i, figures[i]));
-  for (const auto& table : overview.tables)
-    paper.add(Section::experiments, table_piece(table, escaped_latex(table.caption)));
-  add_words(before_figures, SIZE_MAX);
+  add_figures(paper, overview, figures, [&] {
+    for (const auto& table : overview.tables)
+      paper.add(Section::experiments, table_piece(table, escaped_latex(table.caption)),
+                statistics_place);
+    add_words(before_figures, SIZE_MAX);
+  });
+  for (std::size_t place = 0; place < overview.set_ups.size(); ++place) {
+    const Overview::Question& question = overview.set_ups[place].question;
+    paper.add_to_supplement(
+        Section::scenarios,
+        listing_piece(name_of_set_up(place) + ": " + question.title, question.set_up));
+  }
   paper.add_to_supplement(Section::commands, commands_piece(overview));
   return paper;
 }

@@ -1,6 +1,6 @@
-// A paper to begin with over several results: architecture, algorithms and code of their protocols,
-// questions, figures and a table for each, and comments that say what is left to write. It compiles
-// with pdflatex, without the class IEEEtran as an article of two columns.
+// A paper to begin with over several results: architecture and algorithms of their protocols, the
+// set-up, questions, figures and their tables, and comments that say what is left to write. It
+// compiles with pdflatex, without the class IEEEtran as an article of two columns.
 #pragma once
 
 #include <string>
@@ -12,6 +12,7 @@
 namespace lockstep::sim {
 
 // `figures`: the file of each of the overview's, as \includegraphics takes it; of plain letters.
+// The files show the cropped_plot().
 [[nodiscard]] Paper paper_of(const Overview& overview, const std::vector<std::string>& figures);
 
 }  // namespace lockstep::sim

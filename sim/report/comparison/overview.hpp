@@ -16,8 +16,9 @@ struct Overview {
   };
   struct Figure {
     std::string name, svg;
-    Table numbers = {};       // that it draws; no rows where they are not known
-    std::string method = {};  // how it was measured, where an experiment drew it
+    Table numbers = {};                     // that it draws; no rows where they are not known
+    std::string method = {};                // how it was measured, where an experiment drew it
+    std::vector<std::size_t> set_ups = {};  // whose results it shows, where that is known
   };
   struct Claim {
     std::string text;
@@ -32,6 +33,16 @@ struct Overview {
     std::string title, why, source, protocol;
     std::string set_up;  // the scenario as it ran, JSON
   };
+  // A scenario as it ran, in one sweep or in runs that differ only in their seeds.
+  struct SetUp {
+    Question question;
+    std::size_t runs = 0, not_passed = 0;
+  };
+  // The experiments on one subject, which get a subsection of a paper and share their figures.
+  struct Part {
+    std::string title, text;
+    std::vector<std::size_t> set_ups = {}, figures = {};
+  };
 
   std::string title, verdict;  // "pass", "violated" or "undecided": the worst of all
   std::vector<Question> questions;
@@ -44,6 +55,9 @@ struct Overview {
   std::vector<Broken> broken;
   Table environment, commands;
   std::vector<std::string> remarks = {};  // of all results, a line each
+  std::vector<SetUp> set_ups = {};
+  std::vector<Part> parts = {};
+  std::string abstract = {}, introduction = {};  // of a paper, where its outline has them
 };
 
 // Of a cell, which then stands on the right.

@@ -11,7 +11,7 @@ namespace lockstep::sim {
 namespace {
 
 // Five pages of two columns: the sixth is for the gaps around floats, and for the authors.
-constexpr std::size_t paper_room = 5 * 2 * 672;
+constexpr std::size_t page_room = 2 * 672, paper_room = 5 * page_room;
 constexpr std::size_t title_and_headings = 500;
 
 // A table that is too wide is made smaller as a whole. Floats may wait for hundreds of others, and
@@ -33,13 +33,22 @@ constexpr std::string_view preamble = R"(\newif\ifieee
 \usepackage{textcomp}
 \usepackage{graphicx}
 \usepackage{flafter}
+\usepackage{array}
+\newcolumntype{P}[1]{>{\raggedright\arraybackslash}p{#1}}
 \renewcommand{\arraystretch}{1.1}
 \renewcommand{\floatpagefraction}{0.85}
 \renewcommand{\dblfloatpagefraction}{0.85}
+\renewcommand{\dbltopfraction}{0.8}
 \extrafloats{500}
 \newsavebox{\fitted}
 \newcommand{\fit}[1]{\sbox{\fitted}{#1}%
   \ifdim\wd\fitted>\linewidth\resizebox{\linewidth}{!}{\usebox{\fitted}}\else\usebox{\fitted}\fi}
+\newcommand{\heading}[2]{\begin{tabular}[b]{@{}#1@{}}#2\end{tabular}}
+\newcommand{\plotvalues}[3]{\textit{#1}\par\setlength{\tabcolsep}{2pt}%
+  \sbox{\fitted}{\begin{tabular}{@{}l*{#2}{r}@{}}\hline#3\hline\end{tabular}}%
+  \ifdim\wd\fitted>\linewidth\resizebox{\linewidth}{!}{\usebox{\fitted}}\else
+  \begin{tabular*}{\linewidth}{@{\extracolsep{\fill}}l*{#2}{r}@{}}\hline#3\hline\end{tabular*}\fi
+  \par\medskip}
 \newcommand{\codeline}[2]{\hangindent=\dimexpr#1em+2em\relax\noindent\hspace*{#1em}\texttt{#2}\par}
 )";
 
@@ -85,21 +94,47 @@ PaperPiece listing_piece(std::string_view heading, std::string_view code) {
 Paper::Paper(std::string title, std::string keywords)
     : title_(std::move(title)),
       keywords_(std::move(keywords)),
-      height_(title_and_headings + 56 * (title_.size() / 44)) {}
+      height_(title_and_headings + 56 * (title_.size() / 44)),
+      room_(paper_room) {}
 
-void Paper::add(Section section, const PaperPiece& piece) {
-  const std::size_t height = piece.height + sources_cited(piece.latex).size() / 6;
-  if (height_ + height > paper_room) {
+void Paper::use_sixth_page() { room_ = paper_room + page_room; }
+
+std::size_t Paper::height_of(const PaperPiece& piece) const {
+  return piece.height + sources_cited(piece.latex).size() / 6;
+}
+
+bool Paper::has_room_for(const PaperPiece& piece) const {
+  return height_ + height_of(piece) <= room_;
+}
+
+void Paper::add(Section section, const PaperPiece& piece) { add(section, piece, 0); }
+
+void Paper::add(Section section, const PaperPiece& piece, std::size_t place) {
+  if (piece.latex.empty() && piece.broad.empty()) return;
+  if (!has_room_for(piece)) {
     ++crowded_out_;
-    return add_to_supplement(section, piece);
+    return add_to_supplement(section, piece, place);
   }
-  height_ += height;
-  own_[static_cast<std::size_t>(section)] += piece.latex;
-  own_broad_[static_cast<std::size_t>(section)] += piece.broad;
+  height_ += height_of(piece);
+  own_[static_cast<std::size_t>(section)].emplace(place, piece);
 }
 
 void Paper::add_to_supplement(Section section, const PaperPiece& piece) {
-  further_[static_cast<std::size_t>(section)] += piece.latex + piece.broad;
+  add_to_supplement(section, piece, 0);
+}
+
+void Paper::add_to_supplement(Section section, const PaperPiece& piece, std::size_t place) {
+  if (piece.latex.empty() && piece.broad.empty()) return;
+  further_[static_cast<std::size_t>(section)].emplace(place, piece);
+}
+
+std::string Paper::joined(const Pieces& pieces) {
+  std::string latex, broad;
+  for (const auto& [place, piece] : pieces) {
+    latex += piece.latex;
+    broad += piece.broad;
+  }
+  return latex + broad;
 }
 
 // In the order in which they are cited.
@@ -130,15 +165,16 @@ std::string Paper::text() const {
   std::string body = fmt::format(
       "\\begin{{abstract}}\n% Why this matters, and what you conclude.\n{}\\end{{abstract}}\n"
       "\\begin{{IEEEkeywords}}\n{}\n\\end{{IEEEkeywords}}\n\n",
-      own_[0], keywords_);
+      joined(own_[0]), keywords_);
   for (std::size_t i = 1; i < own_.size(); ++i) {
     const auto& [name, hint] = section_headings[i];
     if (hint == nullptr && own_[i].empty()) continue;
-    body +=
-        fmt::format("\\section{{{}}}\n{}{}", name,
-                    hint == nullptr ? "" : fmt::format("% {}\n", hint), own_[i] + own_broad_[i]);
-    if (!further_[i].empty()) body += "This section goes on in the supplement.\n\n";
+    body += fmt::format("\\section{{{}}}\n{}{}", name,
+                        hint == nullptr ? "" : fmt::format("% {}\n", hint), joined(own_[i]));
   }
+  body += fmt::format(
+      "A supplement has {}the scenarios and the commands that repeat them.\n\n",
+      further_[static_cast<std::size_t>(Section::experiments)].empty() ? "" : "further results, ");
   return document(title_, body);
 }
 
@@ -146,7 +182,7 @@ std::string Paper::supplement() const {
   std::string body;
   for (std::size_t i = 0; i < further_.size(); ++i) {
     if (!further_[i].empty())
-      body += fmt::format("\\section{{{}}}\n{}", section_headings[i].name, further_[i]);
+      body += fmt::format("\\section{{{}}}\n{}", section_headings[i].name, joined(further_[i]));
   }
   return document(title_ + ": supplement", body);
 }

@@ -43,22 +43,31 @@ class Paper {
 
   // Listed wherever a piece that is added afterwards has \cite{KEY}.
   void know_source(const std::string& key, std::string latex) { sources_[key] = std::move(latex); }
+  // For a paper of a few broad figures, which leave no gaps beside them.
+  void use_sixth_page();
+  [[nodiscard]] bool has_room_for(const PaperPiece& piece) const;
+  // The pieces of a section stand in the order of their places, and otherwise as they were added.
   void add(Section section, const PaperPiece& piece);
+  void add(Section section, const PaperPiece& piece, std::size_t place);
   void add_to_supplement(Section section, const PaperPiece& piece);
+  void add_to_supplement(Section section, const PaperPiece& piece, std::size_t place);
 
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string supplement() const;
   [[nodiscard]] std::size_t crowded_out() const { return crowded_out_; }
 
  private:
-  using Sections = std::array<std::string, static_cast<std::size_t>(Section::scenarios) + 1>;
+  using Pieces = std::multimap<std::size_t, PaperPiece>;
+  using Sections = std::array<Pieces, static_cast<std::size_t>(Section::scenarios) + 1>;
+  [[nodiscard]] static std::string joined(const Pieces& pieces);
+  [[nodiscard]] std::size_t height_of(const PaperPiece& piece) const;
   [[nodiscard]] std::string sources_cited(const std::string& latex) const;
   [[nodiscard]] std::string document(const std::string& title, const std::string& body) const;
 
   std::string title_, keywords_;
   std::map<std::string, std::string> sources_;
-  Sections own_, own_broad_, further_;
-  std::size_t height_, crowded_out_ = 0;
+  Sections own_, further_;
+  std::size_t height_, crowded_out_ = 0, room_;
 };
 
 }  // namespace lockstep::sim

@@ -22,7 +22,10 @@ void add_paper_text(Paper& paper, const std::string& name, std::set<std::string>
     else if (word == "source")
       paper.know_source(rest, body);
     else if (word == "listing")
-      paper.add(Section::implementation, listing_piece(rest, body));
+      paper.add_to_supplement(Section::implementation, listing_piece(rest, body));
+    else if (next != text.npos && text.substr(next).starts_with("%% listing ") &&
+             word == "implementation")
+      paper.add_to_supplement(Section::implementation, paragraph_piece(body));
     else if (word != "code")  // which was not found; the build has said so
       paper.add(sections.at(word), paragraph_piece(body));
     at = next;

@@ -3,7 +3,8 @@
 //
 //   %% architecture        a piece of that section; also algorithms, implementation, conclusions
 //   %% code FILE WORDS     the function of FILE whose first line has WORDS, as it is when
-//                          the program is built (embed_papers.cmake makes a "%% listing" of it)
+//                          the program is built (embed_papers.cmake makes a "%% listing" of it);
+//                          it goes into the supplement, with the piece that introduces it
 //   %% source KEY          for \cite{KEY} further down
 //   %% with NAME           all of that protocol
 #pragma once

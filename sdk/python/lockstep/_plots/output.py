@@ -51,7 +51,7 @@ def figure(spec, drawn, module):
 
 def laid_out(spec: Spec, drawn: Drawn, module: types.ModuleType, families: list[str]) -> matplotlib.figure.Figure:
     style.use(families)
-    width = (style.COLUMN_MM if spec["size"] == "column" else style.PAGE_MM) * MM
+    width = style.WIDTH_MM[spec["size"]] * MM
     letters = int(width * 72 / (CAPTION_SIZE * 0.56))
     caption, title = (fitting.paragraph(text, most, font, width - 0.1) if spec["caption"] else []
                       for text, most, font in (
@@ -101,8 +101,9 @@ def latex(spec: Spec, drawn: Drawn, name: str) -> str:
     """A float for a figure without title and caption, which says both."""
     title = labels.unescaped(spec.title) + ("" if not spec.title else " " if spec.title[-1] in ".?!" else ". ")
     caption = (title + caption_of(spec, drawn)).translate(str.maketrans(LATEX))
-    kind = "figure" if spec["size"] == "column" else "figure*"
-    return (f"\\begin{{{kind}}}\n  \\centering\n  \\includegraphics[width=\\linewidth]{{{name}}}\n"
+    kind = "figure*" if spec["size"] == "page" else "figure"
+    size = "" if spec["size"] in ("third", "quarter") else "[width=\\linewidth]"
+    return (f"\\begin{{{kind}}}\n  \\centering\n  \\includegraphics{size}{{{name}}}\n"
             f"  \\caption{{{caption}}}\n  \\label{{fig:{name}}}\n\\end{{{kind}}}\n")
 
 

@@ -35,7 +35,7 @@ def assignment(text: str) -> str:
 
 
 def add_looks(made: Parser) -> None:
-    made.add_argument("--size", choices=spec.SIZES, help="88 or 180 mm wide")
+    made.add_argument("--size", choices=spec.SIZES, help="88, 180, 59 or 44 mm wide")
     made.add_argument("--no-caption", action="store_true",
                       help="omit the title and caption from the image, and write them to NAME.tex for LaTeX")
 

@@ -15,7 +15,7 @@ from . import closed_forms, saved_table, statistics, units
 from ..errors import BadSpec
 from .formula import Formula
 
-SIZES = ("column", "page")
+SIZES = ("column", "page", "third", "quarter")
 
 
 @dataclasses.dataclass(frozen=True)

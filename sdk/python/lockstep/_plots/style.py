@@ -7,6 +7,7 @@ from typing import Sequence
 import matplotlib
 
 COLUMN_MM, PAGE_MM = 88, 180
+WIDTH_MM = {"column": COLUMN_MM, "page": PAGE_MM, "third": 59, "quarter": 44}
 INK, QUIET, ALARM = "#222222", "#666666", "#CC0000"
 COLOURS = ("#0072B2", "#D55E00", "#009E73", "#CC79A7", "#E69F00", "#56B4E9", "#000000", "#F0E442")
 # Lines differ in print without colour as well.

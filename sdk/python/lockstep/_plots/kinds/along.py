@@ -13,7 +13,7 @@ from ..omissions import COUNTS, Omissions
 from ..spec import Spec
 from . import Drawn, common
 
-MOST_TICKS = 10
+MOST_TICKS, TICKS_PER_INCH = 10, 3
 
 
 def points(spec: Spec, table: tables.Table, columns: list[str],
@@ -55,19 +55,20 @@ def mark_points(axes: Axes, spec: Spec, drawn: Drawn, rows: pd.DataFrame, middle
 
 def name_axes(axes: Axes, drawn: Drawn) -> None:
     x, at = drawn.extra["x"], np.unique(drawn.extra["at"])
+    most = min(MOST_TICKS, int(TICKS_PER_INCH * axes.figure.get_figwidth()))
     if x.ticks:
         common.name_places(axes, x.ticks)
     elif not x.quantity.log and (at == at.round()).all():
         # There are no 3.5 nodes.
-        few = len(at) <= MOST_TICKS and (np.diff(at) >= np.ptp(at) / MOST_TICKS).all()
+        few = len(at) <= most and (np.diff(at) >= np.ptp(at) / most).all()
         axes.xaxis.set_major_locator(ticker.FixedLocator(at) if few else
                                      ticker.MaxNLocator("auto", integer=True, steps=[1, 2, 5, 10]))
     if drawn.extra["value"].is_yes_or_no() and not drawn.extra["value"].log:
         axes.update_datalim([(at[0], 0)])
         axes.autoscale_view()
     common.axis(axes, "x", x.quantity)
-    if x.quantity.log and at[0] > 0 and 2 < len(at) <= MOST_TICKS and x.quantity.low is x.quantity.high is None and \
-            (np.diff(np.log(at)) >= np.ptp(np.log(at)) / (MOST_TICKS + 1)).all():
+    if x.quantity.log and at[0] > 0 and 2 < len(at) <= most and x.quantity.low is x.quantity.high is None and \
+            (np.diff(np.log(at)) >= np.ptp(np.log(at)) / (most + 1)).all():
         axes.xaxis.set_major_locator(ticker.FixedLocator(at))
         axes.xaxis.set_minor_locator(ticker.NullLocator())
         margin = (at[-1] / at[0]) ** 0.05

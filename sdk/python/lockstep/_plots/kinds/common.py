@@ -22,6 +22,8 @@ MOST_PANELS = 12
 MOST_IN_LEGEND = 32  # so many look different
 MARGIN = 8  # points left free beside a legend
 LONGEST_NAME = 2.8  # inches: what a column leaves beside the line of a legend
+LOWEST_PLOT = 1.5  # inches
+LEGEND_LINE = 0.4  # inches: what the line before a name takes, with the margins
 UNHIDE = "\u200b"  # matplotlib leaves a label out of the legend if it begins with an underscore
 
 
@@ -191,13 +193,13 @@ def bars(axes: Axes, at: Any, low: Any, high: Any, across: bool = False, **look:
 def grid_of(spec: Spec, drawn: Drawn) -> tuple[int, int]:
     """Rows and columns of the panels."""
     count = drawn.table["panel"].nunique() if spec.fields.get("panels") else 1
-    across = 1 if spec["size"] == "column" else 2 if count == 4 else min(count, 3)
+    across = 1 if spec["size"] != "page" else 2 if count == 4 else min(count, 3)
     return -(-count // across), across
 
 
 def height(spec: Spec, drawn: Drawn, width: float) -> float:
     down, across = grid_of(spec, drawn)
-    return width * 0.62 if down * across == 1 else 0.6 + 1.7 * down
+    return max(width * 0.62, LOWEST_PLOT) if down * across == 1 else 0.6 + 1.7 * down
 
 
 def panels(figure: Figure, spec: Spec, drawn: Drawn) -> list[tuple[Axes, pd.DataFrame]]:
@@ -246,7 +248,8 @@ def legend(figure, series=None, handles=None):
     """Above the axes, where it hides nothing: in one line, or in as many as it needs. output.figure() makes room."""
     handles = handles or [handle for axes in figure.axes for handle in axes.get_legend_handles_labels()[0]]
     font = FontProperties(size=7)
-    named = {fitting.wrapped(handle.get_label(), font, LONGEST_NAME): handle for handle in handles}
+    longest = min(LONGEST_NAME, figure.get_figwidth() - LEGEND_LINE)
+    named = {fitting.wrapped(handle.get_label(), font, longest): handle for handle in handles}
     title, names = title_of(series), list(named)[:MOST_IN_LEGEND]
     if len(named) > len(names):
         title += f" (the first {len(names)} of {len(named)})"

@@ -69,7 +69,7 @@ def nice(width, least=0.1):
 def heights(spec: Spec, drawn: Drawn) -> list[float]:
     """Of throughput, latency and the lanes, in inches."""
     lanes = len(drawn.extra["lanes"])
-    return ([0.85, 1.1] if spec["size"] == "column" else [1.15, 1.5]) + ([LANE_INCHES * lanes] if lanes else [])
+    return ([1.15, 1.5] if spec["size"] == "page" else [0.85, 1.1]) + ([LANE_INCHES * lanes] if lanes else [])
 
 
 def height(spec, drawn, width):
