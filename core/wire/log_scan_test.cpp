@@ -102,6 +102,17 @@ TEST_CASE("other bytes in a complete last record are damage, whatever its size")
   CHECK(scan(log.bytes + std::string(64, '\0')).end.damaged);
 }
 
+TEST_CASE("a flipped bit in the head of a long last record is damage") {
+  const Written log = written({{"a"}, {std::string(100'000, 'x')}});
+  for (std::size_t bit = 0; bit < 8 * (frame_overhead + log_record_head); ++bit) {
+    CAPTURE(bit);
+    std::string bytes = log.bytes + std::string(64, '\0');
+    char& byte = bytes[log.begins[1] + bit / 8];
+    byte = static_cast<char>(byte ^ (1 << bit % 8));
+    CHECK(scan(bytes).end.damaged);
+  }
+}
+
 TEST_CASE("no choice of unwritten sectors makes the last batch damaged") {
   Random random(1);
   for (int round = 0; round < 300; ++round) {

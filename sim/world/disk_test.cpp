@@ -314,6 +314,34 @@ TEST_CASE("a bit that flips behind a torn write, or after one that went astray, 
   CHECK(flips > 1000);
 }
 
+TEST_CASE("a flipped bit in the last record is damage, even if that record is the only one") {
+  Random random(1);
+  int flips = 0;
+  for (int round = 0; round < 200; ++round) {
+    IntDisk disk = round % 2 == 0 ? written({{1}}) : written({{1}, {2, 3}});
+    (void)disk.crash();
+    const bool flipped = disk.flip_last(random);
+    flips += flipped ? 1 : 0;
+    REQUIRE(disk.recover().flaw.empty() == !flipped);
+  }
+  CHECK(flips > 190);
+  CHECK_FALSE(IntDisk().flip_last(random));
+}
+
+TEST_CASE("a lost tail leaves no trace, and later records follow those that remain") {
+  IntDisk disk = written({{1, 2}, {3, 4}});
+  (void)disk.crash();
+  CHECK(disk.lose_tail(3) == 3);
+  CHECK(durable(disk) == Records{1});
+  (void)disk.write({5});
+  (void)disk.synced(RecordSeq(1));
+  (void)disk.crash();
+  CHECK(durable(disk) == Records{1, 5});
+  CHECK(disk.lose_tail(9) == 2);
+  CHECK(disk.lose_tail(1) == 0);
+  CHECK(durable(disk).empty());
+}
+
 TEST_CASE("a wiped disk is as good as a new one") {
   Random random(1);
   IntDisk disk = written({{1}, {2}});

@@ -222,6 +222,32 @@ def check_damaged_directory(cluster, clients):
     clients.judge(cluster)
 
 
+def lose_tail(folder, text):
+    """Zeroes the log from the first record that has the text, as a disk does that acknowledges a sync too early."""
+    segment, = (path for path in folder.glob("segment-????????") if text in path.read_bytes())
+    content = segment.read_bytes()
+    start, found = 0, content.index(text)
+    while (end := start + 8 + int.from_bytes(content[start:start + 4], "little")) <= found:
+        start = end
+    segment.write_bytes(content[:start].ljust(len(content), b"\0"))
+
+
+@action("lost tail")
+def check_lost_tail(cluster, clients):
+    """The leader of the message log has stamped the message that it loses."""
+    node = until(lambda: ask(cluster.api[1], "GET", "/v1/lamport").json().get("leader"))
+    log, name = next(one for one in clients.systems if isinstance(one, MessageLog)), "the last message"
+    check(until(lambda: log.write(cluster, node, name)), "the last message is acknowledged")
+    check(until(lambda: all(log.shows(cluster, n, name) for n in cluster.processes)), "and all members have it")
+    cluster.kill(node)
+    lose_tail(cluster.data(node), name.encode())
+    cluster.start(node)
+    clients.judge(cluster)
+    check(until(lambda: all(log.shows(cluster, n, name) for n in cluster.processes)), "the lost message is back")
+    check("copied the lost messages back" in cluster.log(node), "the member says so", cluster.log(node)[-600:])
+    cluster.await_health("after the member has copied its records back")
+
+
 @action("outdated copy")
 def check_outdated_directory(cluster, clients):
     stop(cluster, 3)
@@ -290,4 +316,4 @@ def check_following_reader(cluster, clients):
 
 if __name__ == "__main__":
     sys.exit(run_all(check_backup_and_restore, check_recovery, check_replacement, check_damaged_directory,
-                     check_outdated_directory, check_other_settings, check_following_reader))
+                     check_lost_tail, check_outdated_directory, check_other_settings, check_following_reader))

@@ -209,8 +209,8 @@ int status(const Common& common) {
   const nlohmann::json health = lowest_health(common, rows);
   common.json ? print_json(rows, lines, health) : print_table(rows, lines);
   if (!common.json) {
-    print_health(health);
     print_contents(health);
+    print_health(health);
   }
   const bool led = std::any_of(rows.begin(), rows.end(),
                                [](const Row& row) { return row.status && row.status->leader; });
