@@ -325,6 +325,7 @@ lockstep_test(adapters.over_tcp full WAITS PACKAGES pysyncobj RUN libraries/lost
 simulator_test(mutants.examples default python/examples_test.py)
 simulator_test(studies default studies/studies_test.py)
 simulator_test(evaluate default studies/evaluate_test.py PACKAGES plot report)
+simulator_test(evaluate.five_systems full studies/evaluate_test.py WITH five_systems PACKAGES plot report latex TIMEOUT 900)
 simulator_test(lin.published default cli/published_histories.py)
 foreach(script elsewhere folders resume)
   simulator_test(sweeps.${script} default sweeps/${script}.py)

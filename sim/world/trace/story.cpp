@@ -66,7 +66,7 @@ struct RepeatedRequest {
 };
 
 std::map<std::string_view, RepeatedRequest> background_load(const std::vector<TraceLine>& lines) {
-  constexpr std::size_t least_times = 50;
+  static constexpr std::size_t least_times = 50;
   std::map<std::string_view, RepeatedRequest> requests;
   for (const TraceLine& line : lines) {
     const auto* fault = std::get_if<TracedFault>(&line);
