@@ -96,11 +96,12 @@ def check_paper(context):
 
 
 def check_six_pages(context, folder):
-    """All figures of results/paper, and the Lamport log with its code, really typeset."""
+    """More figures than fit, and the Lamport log with its code, really typeset."""
     checks, paper = context.checks, folder / "full"
     context.program.run("run", ROOT / "scenarios/lamport/paper_hundred_messages.json", "--fabric", "loop", "--out", folder)
     answer = context.program.run("report", folder / "lamport-paper_hundred_messages/latest",
-                                 *sorted(ROOT.glob("results/paper/*/*.svg")), "--template", "ieee", "-o", paper,
+                                 *sorted(ROOT.glob("results/paper/*/*.svg")),
+                                 *sorted(ROOT.glob("scenarios/studies/*/figure.svg")), "--template", "ieee", "-o", paper,
                                  env={"PATH": SYSTEM})
     checks.that(answer.code == 0 and "supplement.tex" in answer.out, "what has no room is said", answer)
     checks.equal(re.findall(r"\\section{(.*)}", (paper / "report.tex").read_text(encoding="utf-8")),

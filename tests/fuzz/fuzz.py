@@ -27,7 +27,7 @@ except ImportError:
     jsonschema = None
 
 PROTOCOLS = ("raft", "bully", "store", "groups")
-FIXED = {"raft": 1500, "bully": 3000, "store": 500, "groups": 500}
+FIXED = {"raft": 1500, "bully": 3000, "store": 800, "groups": 500}
 UNHURRIED = ("--seconds", 600, "--patience", 60)  # shrinking ends by itself, also on a busy machine
 
 

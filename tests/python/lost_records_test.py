@@ -25,7 +25,7 @@ COUNTER = """
 
     @invariant
     def keeps_records(cluster):
-        counts = [(one.node, one.notice.value) for one in cluster.notices(Ping)]
+        counts = [(one.node, one.value.value) for one in cluster.notices(Ping)]
         return len(set(counts)) == len(counts)
     """
 REQUEST = """

@@ -3,8 +3,8 @@
 #include <fmt/core.h>
 #include <unistd.h>
 
+#include <array>
 #include <fstream>
-#include <sstream>
 #include <system_error>
 
 #include "sim/program/results/results.hpp"
@@ -49,11 +49,15 @@ bool write_named_output(const fs::path& path, const std::string& content) {
 
 std::string read_whole(const fs::path& path, const std::string& remedy) {
   std::ifstream file(path, std::ios::binary);
-  std::ostringstream text;
-  text << file.rdbuf();
-  if (!file || file.bad())
+  // A string stream would need several times the memory, and hide that it has run out.
+  std::string text;
+  std::error_code has_no_size;
+  if (const auto size = fs::file_size(path, has_no_size); !has_no_size) text.reserve(size);
+  for (std::array<char, 1 << 16> block; file.read(block.data(), block.size()).gcount() > 0;)
+    text.append(block.data(), static_cast<std::size_t>(file.gcount()));
+  if (!file.eof() || file.bad())
     throw OutputError(fmt::format("{}: cannot read; {}", path.string(), remedy));
-  return text.str();
+  return text;
 }
 
 }  // namespace lockstep::sim

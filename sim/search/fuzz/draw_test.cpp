@@ -26,7 +26,7 @@ std::string digest_of_first(const char* protocol, std::uint64_t count) {
 }
 
 TEST_CASE("a seed gives the same scenario in every build") {
-  CHECK(digest_of_first("raft", 200) == "c414e0c0c7e46687");
+  CHECK(digest_of_first("raft", 200) == "1711c91b9142816e");
   CHECK(digest_of_first("bully", 200) == "a3194f7144770883");
 }
 

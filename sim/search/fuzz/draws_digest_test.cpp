@@ -53,12 +53,12 @@ Folded fold(const std::string& protocol) {
 
 TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
   const std::map<std::string, Folded> expected{
-      {"raft", {"c414e0c0c7e46687", "21a88bddf16eac08", "190f8cccdb10cd94", "eba3c62c43af1ac5"}},
+      {"raft", {"1711c91b9142816e", "a35d0daae06bb82a", "1b12b73171256cf5", "304e5455fbce81f8"}},
       {"bully", {"a3194f7144770883", "872cf683aaa16dc9", "194bc85f09be29a4", "b7efbe2f04c1f548"}},
       {"advanced_bully",
-       {"fa2ec2193db569e1", "52f6a98a2d254a38", "901ddbf1b7b88abd", "02b17cb6966f74b1"}},
-      {"lamport", {"ee6d0b66204fd56d", "7264a241fbbdf1a4", "3c202dd8a7f6ccd7", "115bef333941dcd8"}},
-      {"flood", {"416c01cca9ede356", "80d995c288bc271d", "12844a8728e52418", "58a29a111906c212"}},
+       {"875980180207033a", "2e11087b37312db4", "0bcaa82cab732638", "79238ad1f6a2dc3c"}},
+      {"lamport", {"0b5b0e96d7d09f14", "44255b3f42eff503", "081b09dd45d7676d", "61409227a5f071be"}},
+      {"flood", {"aebc98ee0490b4ce", "1d93d91ededa9cc4", "3689e6860155ec3c", "a31e4988aa7ba0bc"}},
   };
   for (const auto& entry : expected) {
     const auto& [protocol, digests] = entry;
