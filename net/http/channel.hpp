@@ -81,6 +81,8 @@ class HttpChannel : public std::enable_shared_from_this<HttpChannel> {
   void close();
 
   [[nodiscard]] const std::string& failure() const { return failure_; }
+  // After Read::tls_failed: whether the other side ended TLS, as opposed to this one.
+  [[nodiscard]] bool got_tls_alert() const { return tls_ && tls_->got_alert(); }
   // Whether the peer has closed its side, even if bytes before the end are still unread.
   [[nodiscard]] bool has_hung_up();
   [[nodiscard]] asio::io_context::executor_type executor() { return socket_.get_executor(); }

@@ -42,6 +42,13 @@ std::string to_bytes(const HttpCall& call, const std::string& host) {
 
 }  // namespace
 
+HttpResult HttpResult::unsent(std::string error) {
+  HttpResult result;
+  result.error = std::move(error);
+  result.not_sent = true;
+  return result;
+}
+
 const std::string* HttpResult::header(std::string_view lower_case_name) const {
   const auto found = std::find_if(headers.begin(), headers.end(), [&](const auto& header) {
     return header.first == lower_case_name;
@@ -90,8 +97,8 @@ class HttpClient::Impl : public std::enable_shared_from_this<Impl> {
 void HttpClient::Impl::call(HttpCall call, Duration timeout, Piece piece, Done done) {
   call.headers.insert(call.headers.end(), usual_headers.begin(), usual_headers.end());
   if (!well_formed(call)) {
-    HttpResult result;
-    result.error = "the method, the target or a header has a space or a line break in it";
+    const auto result =
+        HttpResult::unsent("the method, the target or a header has a space or a line break in it");
     asio::post(io_, [weak = weak_from_this(), result, done = std::move(done)] {
       if (!weak.expired()) done(result);
     });

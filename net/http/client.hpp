@@ -34,6 +34,11 @@ struct HttpResult {
   std::string body;
   std::string error;
   bool untrusted = false;  // the error is that TLS did not come about; trying again will not help
+  // The call has not taken effect and never will, because the server did not get it. This also
+  // holds if only an earlier attempt of a GET or HEAD arrived. After a timeout it is always false.
+  bool not_sent = false;
+
+  [[nodiscard]] static HttpResult unsent(std::string error);
   [[nodiscard]] const std::string* header(std::string_view lower_case_name) const;
 };
 

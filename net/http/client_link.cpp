@@ -94,7 +94,8 @@ void ClientLink::on_read(HttpChannel::Read outcome, std::size_t) {
       return distrust("the server does not use TLS; use http:// in place of https://");
     case HttpChannel::Read::tls_failed:
       // With TLS 1.3 a server refuses a client's certificate when the request has left already.
-      if (!used_ && !heard_) {
+      // Any other failure at that time may be a damaged answer.
+      if (!asked_ || (!used_ && !heard_ && channel_->got_tls_alert())) {
         return distrust(channel_->failure() +
                         "; check the CA certificate, the host name, and the client certificate if "
                         "the server requires one");
@@ -146,13 +147,13 @@ void ClientLink::succeed() {
 void ClientLink::fail(std::string reason) {
   HttpResult result;
   result.error = std::move(reason);
+  result.not_sent = !asked_;
   const bool stale = used_ && !heard_ && (channel_->taken() == taken_before_ || request_->safe);
   finish(std::move(result), stale);
 }
 
 void ClientLink::distrust(const std::string& why) {
-  HttpResult result;
-  result.error = "no TLS with " + server_.text() + ": " + why;
+  HttpResult result = HttpResult::unsent("no TLS with " + server_.text() + ": " + why);
   result.untrusted = true;
   finish(std::move(result), false);
 }

@@ -68,7 +68,9 @@ TEST_CASE("a server is found by name") {
   Caller caller(server.port, "localhost");
   CHECK(caller.ask({}).status == 200);
   Caller nobody(server.port, "no-such-host.invalid");
-  CHECK(nobody.ask({}).error.find("cannot find no-such-host.invalid") == 0);
+  const auto result = nobody.ask({});
+  CHECK(result.error.find("cannot find no-such-host.invalid") == 0);
+  CHECK(result.not_sent);
 }
 
 TEST_CASE("a call that is not answered in time says so, and its connection is not used again") {
@@ -79,6 +81,7 @@ TEST_CASE("a call that is not answered in time says so, and its connection is no
   CHECK(result.status == 0);
   CHECK(result.error ==
         "no answer from 127.0.0.1:" + std::to_string(server.port) + " within 50 ms");
+  CHECK_FALSE(result.not_sent);
   CHECK(caller.ask({.target = "/a"}).body == "GET /a");
   CHECK(server.counters().accepted == 2);
 }
@@ -102,6 +105,7 @@ TEST_CASE("nobody listens") {
   const auto result = caller.ask({});
   CHECK(result.status == 0);
   CHECK(result.error.find("cannot connect to 127.0.0.1:") == 0);
+  CHECK(result.not_sent);
 }
 
 TEST_CASE("a connection that the server closed while it was idle is replaced") {
@@ -130,6 +134,7 @@ TEST_CASE("a request that was sent is sent again only if asking twice changes no
     const auto result = caller.ask({.method = "PUT", .target = "/k", .body = "v"});
     CHECK(result.status == 0);
     CHECK(result.error.find("closed the connection before it answered") != std::string::npos);
+    CHECK_FALSE(result.not_sent);
   }
 }
 
@@ -148,6 +153,7 @@ TEST_CASE("all forms of an answer are read") {
   CHECK(caller.ask({}).error.find("is refused") != std::string::npos);
   CHECK(caller.ask({}).error.find("body limit") != std::string::npos);
   CHECK(caller.ask({}).error.find("before it answered") != std::string::npos);
+  for (const HttpResult& result : caller.results) CHECK_FALSE(result.not_sent);
 }
 
 TEST_CASE("a large body that is refused early is answered") {
@@ -164,6 +170,7 @@ TEST_CASE("a line break does not become a second request") {
   Caller caller(server.port);
   CHECK(caller.ask({.target = "/a HTTP/1.1\r\n\r\n"}).status == 0);
   CHECK(caller.ask({.headers = {{"a", "b\r\nc: d"}}}).status == 0);
+  for (const HttpResult& result : caller.results) CHECK(result.not_sent);
   CHECK(server.counters().accepted == 0);
 }
 

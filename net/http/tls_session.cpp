@@ -110,6 +110,10 @@ void TlsSession::say_goodbye(std::string& wire) {
   if (SSL_shutdown(ssl_.get()) < 0) fail();
 }
 
+bool TlsSession::got_alert() const {
+  return (SSL_get_shutdown(ssl_.get()) & SSL_RECEIVED_SHUTDOWN) != 0;
+}
+
 void TlsSession::fail() {
   state_ = State::failed;
   failure_ = take_tls_error();

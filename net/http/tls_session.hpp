@@ -42,6 +42,7 @@ class TlsSession {
 
   [[nodiscard]] State state() const { return state_; }
   [[nodiscard]] const std::string& failure() const { return failure_; }
+  [[nodiscard]] bool got_alert() const;  // the other side has sent an alert that ends the session
 
  private:
   struct Ends;  // how OpenSSL reaches `records_` and `wire_`

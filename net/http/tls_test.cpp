@@ -59,6 +59,7 @@ TEST_CASE_FIXTURE(Papers, "a server is believed only under its authority and its
   for (const std::string& authority : {foreign.authority, std::string()}) {
     const HttpResult result = ask_once(server, {.authority = authority});
     CHECK(result.untrusted);
+    CHECK(result.not_sent);
     CHECK(says(result.error, "unable to get local issuer certificate"));
   }
   CHECK(says(ask_once(server, {.authority = served.authority, .name = "other.test"}).error,
@@ -79,6 +80,7 @@ TEST_CASE_FIXTURE(Papers, "a server that wants a certificate takes only one of i
   TestServer server(options);
   const HttpResult without = ask_once(server, trust);
   CHECK(without.untrusted);
+  CHECK(without.not_sent);
   CHECK(says(without.error, "certificate required"));
   CHECK(ask_once(server, {served.authority, served.certificate, served.key}).untrusted);
   CHECK(server.counters().requests == 0);
@@ -124,7 +126,41 @@ TEST_CASE_FIXTURE(Papers, "who takes the wrong scheme is told the right one") {
   TestServer plain;
   const HttpResult result = ask_once(plain, trust);
   CHECK(result.untrusted);
+  CHECK(result.not_sent);
   CHECK(says(result.error, "use http://"));
+}
+
+// Copies bytes between two sockets. It flips a bit of each piece that comes while `damages` holds.
+void pass_on(asio::ip::tcp::socket& from, asio::ip::tcp::socket& to,
+             std::function<bool()> damages) {
+  from.async_wait(asio::socket_base::wait_read, [&from, &to, damages](ErrorCode error) {
+    std::string bytes(65536, '\0');
+    if (!error) bytes.resize(from.read_some(asio::buffer(bytes), error));
+    if (!error && damages()) bytes.back() ^= 1;
+    if (!error) asio::write(to, asio::buffer(bytes), error);
+    if (error) return to.close();
+    pass_on(from, to, damages);
+  });
+}
+
+TEST_CASE_FIXTURE(Papers, "a call whose answer is damaged on its way counts as sent") {
+  TestServer server(https());
+  Caller caller(server.port);
+  asio::ip::tcp::acceptor acceptor(caller.io, {asio::ip::address_v4::loopback(), 0});
+  caller.client.emplace(caller.io, "127.0.0.1", acceptor.local_endpoint().port(), trust);
+  asio::ip::tcp::socket client_side(caller.io);
+  asio::ip::tcp::socket server_side(caller.io);
+  server_side.connect({asio::ip::address_v4::loopback(), server.port});
+  acceptor.async_accept(client_side, [&](ErrorCode error) {
+    REQUIRE_FALSE(error);
+    pass_on(client_side, server_side, [] { return false; });
+    pass_on(server_side, client_side, [&] { return server.counters().requests > 0; });
+  });
+  const HttpResult result = caller.ask({.method = "PUT", .target = "/a", .body = "v"});
+  CHECK(server.counters().requests == 1);
+  CHECK(result.status == 0);
+  CHECK_FALSE(result.not_sent);
+  CHECK_FALSE(result.untrusted);
 }
 
 TEST_CASE_FIXTURE(Papers, "rubbish and handshakes that stall close their own connections only") {

@@ -27,16 +27,12 @@ bool is_named_in(std::string_view name, std::initializer_list<std::string_view> 
 }
 
 net::HttpResponse forwarding_failure(const net::HttpResult& result, const std::string& receiver) {
-  const bool was_sent = !result.untrusted && !result.error.starts_with("cannot connect") &&
-                        !result.error.starts_with("cannot find");
   const std::string reason = "forwarding to " + receiver + " failed: " + result.error;
-  return was_sent ? answers::unknown(reason) : answers::failed(reason);
+  return result.not_sent ? answers::failed(reason) : answers::unknown(reason);
 }
 
 net::HttpResult not_sent(const std::string& why) {
-  net::HttpResult result;
-  result.error = "cannot connect: " + why;
-  return result;
+  return net::HttpResult::unsent("cannot connect: " + why);
 }
 
 net::HttpResponse leaders_response(net::HttpResult result, const net::HttpResponse& redirect) {

@@ -62,6 +62,16 @@ def posting(ctl, members):
     expect(ctl("messages", "post", "x"), 3, "an answer without a stamp", "", "contains no timestamp")
 
 
+def posting_unsent(ctl, members, gone):
+    """Only the first member answers. It lists a second one, to which no request can be sent."""
+    one = members[0]
+    everybody(members, 503, NO_LEADER)
+    introduce([one], gone)
+    expect(ctl("messages", "post", "x", "--timeout", "1s"), 3, "a refused connection", "", "nothing was added")
+    introduce([one], f"https://{members[1].place}")
+    expect(ctl("messages", "post", "x", "--timeout", "1s"), 3, "a failed handshake", "", "nothing was added")
+
+
 def reading(ctl, members):
     one = members[0]
     page(one, "limit=1000&after=0.0", [message(1, "a"), message(4, "b\n\x1b", True)], more=True)
@@ -130,6 +140,7 @@ def main():
         reading(ctl, members)
         watching(ctl, members)
         status(ctl, members, gone)
+        posting_unsent(Ctl(program, [members[0].place]), members, gone)
         expect(ctl("messages"), 64, "no command", "", "subcommand")
         expect(Ctl(program, [gone])("messages", "post", "x"), 69, "nobody there", "", "no server answers")
     finally:

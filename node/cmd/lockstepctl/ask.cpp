@@ -48,12 +48,13 @@ class Asking {
   void hear(net::HttpResult result) {
     if (is_failed_relay(result)) {
       const std::string reason = node::reason_in(result.body);
-      return done_({0, "", result.status == 503 ? "cannot connect: " + reason : reason, ""});
+      const bool not_sent = result.status == 503;
+      return done_({0, "", not_sent ? "cannot connect: " + reason : reason, "", not_sent});
     }
     if (result.status != 429 || net::now() + pause_ * 2 > end_) {
       const std::string* location = result.header("location");
       return done_({result.status, std::move(result.body), std::move(result.error),
-                    location == nullptr ? "" : *location});
+                    location == nullptr ? "" : *location, result.not_sent});
     }
     timer_.expires_after(std::chrono::nanoseconds(pause_.ns()));
     timer_.async_wait([this](net::ErrorCode cancelled) {

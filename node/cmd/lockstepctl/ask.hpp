@@ -29,6 +29,7 @@ struct Answer {
   std::string body;
   std::string error;
   std::string location;  // of a redirect
+  bool not_sent = false;  // see net::HttpResult; also set if a relaying member reports it
 };
 
 // An answer for each question, in their order. Waits for all of them, each up to `timeout`, but

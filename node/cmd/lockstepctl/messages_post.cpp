@@ -28,8 +28,7 @@ std::string fresh_name() {
 
 // Nothing happened there, and nothing will.
 bool was_not_posted(const Answer& answer) {
-  if (answer.status == 0) return answer.error.starts_with("cannot connect");
-  return answer.status == 503 || answer.status == 507;
+  return answer.not_sent || answer.status == 503 || answer.status == 507;
 }
 
 // {"outcome":"done","stamp":{"time":120,"node":3},"origin":"77.1"}

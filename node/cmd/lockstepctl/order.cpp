@@ -50,9 +50,7 @@ void expect_no_doubt(const Order& order) {
 }  // namespace
 
 bool is_unknown(const Answer& answer) {
-  if (answer.status == 0)
-    return !answer.error.starts_with("cannot connect") &&
-           !answer.error.starts_with("cannot find") && !answer.error.starts_with("no TLS");
+  if (answer.status == 0) return !answer.not_sent;
   return answer.status >= 500 && answer.status != 501 && answer.status != 503 &&
          answer.status != 507;
 }
