@@ -163,7 +163,12 @@ void Api::submit_to_map(groups::Wish wish, const net::HttpAnswer& answer) {
         const auto* const changed = std::get_if<groups::MapChanged>(&reply);
         if (changed == nullptr)
           return answer(answers::unknown("the group map has no leader; it is safe to retry"));
-        if (changed->refusal) return answer(refused(409, advice_on(*changed->refusal)));
+        if (changed->refusal) {
+          const Json refusal{{"outcome", "refused"},
+                             {"reason", advice_on(*changed->refusal)},
+                             {"why", std::string(name_of(*changed->refusal))}};
+          return answer({409, "application/json", dumped(refusal) + "\n", {}});
+        }
         answer(answers::json(202, {{"outcome", "begun"}, {"number", changed->number.value()}}));
       });
 }

@@ -69,8 +69,9 @@ OriginPolicy::Verdict OriginPolicy::judge(const net::HttpRequest& request, Calle
   if (host != nullptr && !host->empty() && !monitor && !surely_no_page && *host != last_host_) {
     const std::string name = site_of(*host, "").host;
     if (!is_called(name))
-      return {"host: no member is called " + name +
-              "; use an IP address, or add the name to listen.names on every member"};
+      return {.refusal = "host: no member is called " + name +
+                         "; use an IP address, or add the name to listen.names on every member",
+              .unknown_host = true};
     last_host_ = *host;
   }
   // Admin calls have a token, which no page of others knows.

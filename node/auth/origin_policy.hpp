@@ -36,6 +36,7 @@ class OriginPolicy {
     std::string refusal;         // a sentence; empty: let in
     bool page_may_read = false;  // the page that asks is one of ours: tell its browser
     bool front_end = false;      // it is one of listen.origins
+    bool unknown_host = false;   // the refusal is about `Host`, and not about the page
   };
   [[nodiscard]] Verdict judge(const net::HttpRequest& request, Caller caller);
 

@@ -54,6 +54,8 @@ TEST_CASE("a member is asked by addresses, and by names that are its own") {
   CHECK(door.judge({}).refusal == "");  // HTTP/1.0
   CHECK(door.judge({{"host", "kv.example"}}).refusal.find("add the name to listen.names") !=
         std::string::npos);
+  CHECK(door.judge({{"host", "kv.example"}}).unknown_host);
+  CHECK_FALSE(door.judge({{"host", "node-1"}, {"origin", "http://other.example"}}).unknown_host);
 
   door.config.names = {"lab"};
   door.config.advertise.all = "https://kv.example:8443";

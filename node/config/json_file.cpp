@@ -40,17 +40,23 @@ std::string missing_digit(std::string_view before) {
                                     : "invalid number; expected '+', '-', or digit after exponent";
 }
 
-// What comes at the wrong place, by its kind.
-std::string unexpected(std::string_view rest) {
+// The kind of the token with which `rest` begins, if it is one of JSON's.
+std::optional<std::string> json_token_at(std::string_view rest) {
   for (const std::string_view word : {"true", "false", "null"}) {
-    if (rest.starts_with(word)) return fmt::format("unexpected {} literal", word);
+    if (rest.starts_with(word)) return fmt::format("{} literal", word);
   }
   const char first = rest.front();
-  if (first == '/') return "invalid comment; expecting '/' or '*' after '/'";
-  if (first == '"') return "unexpected string literal";
-  if (first == '-' || (first >= '0' && first <= '9')) return "unexpected number literal";
-  if (std::string_view("{}[]:,").find(first) == std::string_view::npos) return "invalid literal";
-  return fmt::format("unexpected '{}'", first);
+  if (first == '"') return "string literal";
+  if (first == '-' || (first >= '0' && first <= '9')) return "number literal";
+  if (std::string_view("{}[]:,").find(first) == std::string_view::npos) return std::nullopt;
+  return fmt::format("'{}'", first);
+}
+
+// What comes at the wrong place, by its kind.
+std::string unexpected(std::string_view rest) {
+  if (const auto token = json_token_at(rest)) return "unexpected " + *token;
+  return rest.front() == '/' ? "invalid comment; expecting '/' or '*' after '/'"
+                             : "invalid literal";
 }
 
 // What stands in the file stays out of the message: it may be a secret.
@@ -174,10 +180,12 @@ class Builder {
       return fmt::format("not JSON: {}{}", known->name, known->remedy);
     const std::string problem = problem_of(flaw, text_);
     if (flaw.kind == Flaw::Kind::no_digit) return "not JSON: " + problem;
-    return "not JSON: " + problem + remedy_for(flaw, problem.starts_with("unexpected"));
+    return "not JSON: " + problem + remedy_for(flaw);
   }
 
-  [[nodiscard]] const char* remedy_for(const Flaw& flaw, bool misplaced) const {
+  [[nodiscard]] const char* remedy_for(const Flaw& flaw) const {
+    const bool misplaced =
+        flaw.kind == Flaw::Kind::unexpected && json_token_at(text_.substr(flaw.offset));
     const bool after_number =
         flaw.kind == Flaw::Kind::leading_zero || flaw.kind == Flaw::Kind::glued_number;
     switch (after_number ? Flaw::Expected::comma : flaw.expected) {

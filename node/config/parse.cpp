@@ -135,8 +135,8 @@ Result<std::string> parse_choice(const Value& value, const std::vector<std::stri
   const bool known = std::find(words.begin(), words.end(), word) != words.end();
   if (is_text(value) && known) return {std::move(word), ""};
   auto result = refused<std::string>(value, fmt::format("one of {}", fmt::join(words, ", ")));
-  const std::string hint = is_text(value) ? suggestion(word, words) : "";
-  if (hint.rfind("did you mean", 0) == 0) result.refusal += "; " + hint;
+  const auto hint = is_text(value) ? did_you_mean(word, words) : std::nullopt;
+  if (hint) result.refusal += "; " + *hint;
   return result;
 }
 

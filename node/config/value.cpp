@@ -40,7 +40,8 @@ std::string in_quotes(std::string_view text) {
   return one_line(quoted);
 }
 
-std::string suggestion(std::string_view word, const std::vector<std::string>& known) {
+std::optional<std::string> did_you_mean(std::string_view word,
+                                        const std::vector<std::string>& known) {
   word = word.substr(0, longest_shown);
   const std::string* nearest = nullptr;
   for (const std::string& candidate : known) {
@@ -56,7 +57,11 @@ std::string suggestion(std::string_view word, const std::vector<std::string>& kn
     }
   }
   if (nearest != nullptr) return "did you mean " + *nearest + "?";
-  return fmt::format("known: {}", fmt::join(known, ", "));
+  return std::nullopt;
+}
+
+std::string suggestion(std::string_view word, const std::vector<std::string>& known) {
+  return did_you_mean(word, known).value_or(fmt::format("known: {}", fmt::join(known, ", ")));
 }
 
 }  // namespace lockstep::node

@@ -4,6 +4,7 @@
 // whatever it expects.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -41,7 +42,10 @@ class Errors {
 using text::is_utf8;
 using text::one_line;
 
-// "did you mean X?", or, where none is near, "known: X, Y, Z".
+// "did you mean X?", if one of the known words is near.
+[[nodiscard]] std::optional<std::string> did_you_mean(std::string_view word,
+                                                      const std::vector<std::string>& known);
+// The same or, where none is near, "known: X, Y, Z".
 [[nodiscard]] std::string suggestion(std::string_view word, const std::vector<std::string>& known);
 
 }  // namespace lockstep::node

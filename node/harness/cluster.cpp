@@ -75,7 +75,7 @@ void Cluster::start() {
     for (std::uint32_t n = 0; n < size(); ++n) {
       if (const auto end = nodes_[n]->take_end())
         throw std::runtime_error(fmt::format("n{}: lockstepd ended with {} before it was ready{}",
-                                             n + 1, *end, nodes_[n]->last_words()));
+                                             n + 1, end->text(), nodes_[n]->last_words()));
     }
     return ready == wanted;
   };
@@ -162,7 +162,8 @@ void Cluster::look_for_dead() {
     if (!end) continue;
     protocol_.stopped(n);
     broken(n, clock_.now(),
-           fmt::format("n{} exited unexpectedly with {}{}", n + 1, *end, nodes_[n]->last_words()));
+           fmt::format("n{} exited unexpectedly with {}{}", n + 1, end->text(),
+                       nodes_[n]->last_words()));
     died_(violations_.back());
   }
 }
@@ -187,10 +188,10 @@ void Cluster::stop(Instant ended) {
   const auto gone = [&] {
     for (std::uint32_t n = 0; n < size(); ++n) {
       const auto end = nodes_[n]->take_end();
-      if (end && *end != "exit code 0")
-        broken(
-            n, ended,
-            fmt::format("n{} ended after SIGTERM with {}{}", n + 1, *end, nodes_[n]->last_words()));
+      if (end && *end != End{})
+        broken(n, ended,
+               fmt::format("n{} ended after SIGTERM with {}{}", n + 1, end->text(),
+                           nodes_[n]->last_words()));
     }
     return std::none_of(nodes_.begin(), nodes_.end(),
                         [](const auto& node) { return node->is_up(); });

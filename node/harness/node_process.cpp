@@ -80,11 +80,11 @@ void NodeProcess::resume() {
   child_->send(SIGCONT);
 }
 
-std::optional<std::string> NodeProcess::take_end() {
+std::optional<End> NodeProcess::take_end() {
   const auto end = child_ ? child_->ended() : std::nullopt;
   if (!end) return std::nullopt;
   crash();
-  return end->text();
+  return end;
 }
 
 void NodeProcess::terminate() {

@@ -37,7 +37,7 @@ class NodeProcess {
   [[nodiscard]] bool is_up() const { return child_ != nullptr; }
   [[nodiscard]] bool answers() const { return is_up() && ready_ && !paused_; }
   // How its process ended without being killed by crash(), once; it is down then.
-  [[nodiscard]] std::optional<std::string> take_end();
+  [[nodiscard]] std::optional<End> take_end();
   void terminate();  // SIGTERM, and SIGCONT where it is paused
 
   // On the connections of operators.

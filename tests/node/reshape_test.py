@@ -122,6 +122,8 @@ def check_groups_come_and_go(build, folder):
         keys = listed(place)
         check("valid group name" in ctl("groups", "create", "store").err, "a reserved name is refused")
         check("groups leave" in ctl("groups", "delete", "a").err, "a group with shards is not deleted")
+        refused = ask(place, "POST", "/v1/admin/groups", '{"delete":"a"}', ADMIN)
+        check(refused.status == 409 and refused.json().get("why") == "owns_shards", "the reason has a name", refused)
         for step in (("create", "c"), ("join", "c"), ("leave", "a"), ("delete", "a")):
             change(ctl, "groups", *step)
         check(until(lambda: held_by(cluster.api[2]) == {"map", "b", "c"}), "replicas follow", held_by(cluster.api[2]))

@@ -121,9 +121,9 @@ std::optional<net::HttpResponse> HttpPort::refusal_of(const net::HttpRequest& re
   const node::Caller caller = is_probe(path)       ? node::Caller::monitor
                               : path == "/metrics" ? node::Caller::scraper
                                                    : node::Caller::client;
-  if (const std::string refusal = origins_.judge(request, caller).refusal; !refusal.empty()) {
+  if (const auto verdict = origins_.judge(request, caller); !verdict.refusal.empty()) {
     return refusal_response(
-        403, refusal.starts_with("host:")
+        403, verdict.unknown_host
                  ? "host: the Host header does not name this node; use an IP address or localhost"
                  : "cross_site: a page of another site may not call this node; use a client that "
                    "is not a browser");

@@ -227,8 +227,9 @@ void GroupsProtocol::make_next_change(NodeProcess& node) {
             [this, &node, asked = next_change_](const net::HttpResult& result) {
               if (asked != next_change_) return;
               change_asked_.reset();
-              const bool is_final =
-                  result.status == 409 && result.body.find("is moving") == std::string::npos;
+              const auto refusal = nlohmann::json::parse(result.body, nullptr, false);
+              const bool is_final = result.status == 409 &&
+                                    text_in(refusal, "why") != name_of(groups::NoChange::moving);
               if (result.status != 202 && !is_final) return;
               ++next_change_;
               make_next_change(node);
