@@ -10,7 +10,7 @@ from ._internal.registry import mark, require_plain_function
 from .units import NodeId
 
 if TYPE_CHECKING:
-    from ._internal.session import Session
+    from ._internal.interfaces import CheckedRun
 
 _C = TypeVar("_C", bound=type)
 
@@ -25,7 +25,7 @@ class Step:
     effects  All effects in their order, as objects of the step protocol.
     """
 
-    def __init__(self, session: Session, machine: Any, event: Json, effects: list[Json]) -> None:
+    def __init__(self, session: CheckedRun, machine: Any, event: Json, effects: list[Json]) -> None:
         self._session, self._event = session, event
         self.machine, self.effects = machine, effects
         self.event: str = event["event"]

@@ -16,7 +16,6 @@ from .byzantine_parts import describe_byzantine
 from .check_lookup import ready_made_checks
 from .encoding import KINDS, Json, codec_of, optional_of
 from .judging import rule_name
-from .kinds import describe_kinds
 from .protocol import Protocol, client_protocol
 from .wire_layouts import WireLayouts
 
@@ -48,7 +47,7 @@ def describe(protocol: Protocol) -> Json:
         "invariants": [rule_name(name) for purpose in ("invariant", "monitor", "at_end")
                        for name in protocol.checks[purpose]],
         "has_monitors": bool(protocol.checks["monitor"]),
-        "kinds": describe_kinds(protocol),
+        "kinds": _describe_kinds(protocol),
         "liveness": [rule_name(name) for name in protocol.checks["eventually"]],
         "sentences": {rule_name(name): " ".join(inspect.cleandoc(check.__doc__).split("\n\n")[0].split())
                       for purpose in registry.RULES for name, check in protocol.checks[purpose].items()
@@ -97,6 +96,12 @@ def _describe_service(protocol: Protocol) -> Json | None:
             raise TypeError(f"no method of {receiver.machine.__name__} handles the operation {codec.kind.__name__}; "
                             "add one with @on_request")
     return service.describe()
+
+
+def _describe_kinds(protocol: Protocol) -> list[Json]:
+    return [{**part.machine.kind._asdict(), "name": name, "requests": list(part.handlers["on_request"]),
+             "serves": getattr(part.machine, "service", None) is not None, "checked": bool(part.ready_made)}
+            for name, part in protocol.kinds.items()]
 
 
 def _describe_ready_made(machine: type) -> Json:

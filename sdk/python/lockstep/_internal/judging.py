@@ -12,7 +12,7 @@ from .encoding import Convert, Json
 from .outline import brief
 
 if TYPE_CHECKING:
-    from .session import Session
+    from .interfaces import CheckedRun
 
 
 def rule_name(name: str) -> str:
@@ -36,7 +36,7 @@ def _is_evidence(result: Any) -> bool:
     return bool(result) and result == result and not (isinstance(result, dict) and _only_looks_true([*result.values()]))
 
 
-def _problem(name: str, result: Any, session: Session) -> str:
+def _problem(name: str, result: Any, session: CheckedRun) -> str:
     """Describes the violation that a check's result stands for, or returns "" if the check holds."""
     if isinstance(result, str):
         return result

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Any, Callable
 
 from ..machine import Kind, Machine
 from .check_lookup import ready_made_checks
-from .encoding import Json, snake_case
+from .encoding import snake_case
 
 if TYPE_CHECKING:
-    from .protocol import Protocol
+    from .interfaces import Definitions
 
 _SHARED = ("fuzzing", "service", "local_delivery", "connections", "folders", "library")  # any kind may declare these
 
@@ -51,7 +51,7 @@ def _one_value(name: str, values: list[Any], default: Any) -> Any:
     return declared[0] if declared else default
 
 
-def join_kinds(protocol: Protocol, parts: list[Protocol]) -> None:
+def join_kinds(protocol: Definitions, parts: list[Definitions]) -> None:
     """Sets the protocol's machine, and adds the handlers, timers and hooks of each kind."""
     machines = [part.machine for part in parts]
     hints = {name: hint for part in reversed(parts) for name, hint in part.hints.items()}
@@ -76,9 +76,3 @@ def join_kinds(protocol: Protocol, parts: list[Protocol]) -> None:
         protocol.timers |= part.timers
         protocol.hooks |= part.hooks
     protocol.machine = typing.cast("type[Machine]", type(machines[0].__name__, (Machine,), body))
-
-
-def describe_kinds(protocol: Protocol) -> list[Json]:
-    return [{**part.machine.kind._asdict(), "name": name, "requests": list(part.handlers["on_request"]),
-             "serves": getattr(part.machine, "service", None) is not None, "checked": bool(part.ready_made)}
-            for name, part in protocol.kinds.items()]

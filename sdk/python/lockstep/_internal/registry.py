@@ -5,12 +5,9 @@ from __future__ import annotations
 import inspect
 import sys
 import traceback
-from typing import TYPE_CHECKING, Any, Callable, NamedTuple, TypeVar
+from typing import Any, Callable, NamedTuple, TypeVar
 
 from .forgotten_return import require_used_condition
-
-if TYPE_CHECKING:
-    from ..checks import ReadyMadeCheck
 
 _F = TypeVar("_F", bound=Callable[..., Any])
 RULES = ("invariant", "eventually", "at_end", "monitor")
@@ -29,7 +26,7 @@ class Decorated(NamedTuple):
 
 
 decorated: list[Decorated] | None = []  # None once the protocol is loaded
-ready_made: list[ReadyMadeCheck] = []  # created since loading began
+ready_made: list[object] = []  # each ReadyMadeCheck that was created since loading began
 
 
 def require_plain_function(function: Any, role: str) -> None:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from ..cluster import Notice
 
 if TYPE_CHECKING:
-    from .session import Session
+    from .interfaces import MachineHost
 
 _MAX_EFFECTS = 100_000  # messages and timer changes of one step
 # A snapshot or a recovery may have one of these for each item of the state, so only the timeout limits them.
@@ -19,7 +19,7 @@ _UNLIMITED_EFFECTS = ('{"effect":"persist"', '{"effect":"notify"', '{"effect":"a
 class Runtime:
     """The library's part of a machine's state."""
 
-    session: Session
+    session: MachineHost
     effects: list[str]  # of the current step, as JSON
     timers: dict[str, tuple[str, tuple[object, ...]]]  # by label: the handler's name and arguments
     held: list[tuple[int, str]]  # messages, each with the record for which it waits

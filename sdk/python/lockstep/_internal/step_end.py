@@ -10,13 +10,13 @@ from ..monitors import Step
 from .encoding import Json
 
 if TYPE_CHECKING:
-    from .session import Session
+    from .interfaces import SteppedRun
 
 
 class StepEnd:
     """Takes the place of Session.result, which the native module also calls. Other protocols pay nothing for it."""
 
-    def __init__(self, session: Session, with_checks: bool) -> None:
+    def __init__(self, session: SteppedRun, with_checks: bool) -> None:
         self.session = session
         self.result = session.result
         self.command: Json | None = None  # of the current step, unless that is a short one

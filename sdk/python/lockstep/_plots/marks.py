@@ -8,7 +8,7 @@ from matplotlib.axes import Axes
 from matplotlib.path import Path
 
 from . import labels, style
-from .kinds import Drawn
+from .drawn import Drawn
 from .omissions import LOWER_BOUNDS, NOT_PASSED, TOTAL, Omissions
 from .spec import Series
 

@@ -19,7 +19,8 @@ from . import csv_cell, fitting, fonts, labels, style
 from .._internal import installation
 from ..errors import BadSpec, CannotWrite, why
 from .._internal.installation import COMMAND
-from .kinds import Drawn, common
+from .drawn import Drawn
+from .kinds import common
 from .spec import Spec
 
 FORMATS = ("svg", "pdf", "png")

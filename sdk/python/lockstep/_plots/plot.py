@@ -9,6 +9,7 @@ from typing import Any
 from . import choose, first_look, kinds, matrices, output, remarks, results, spec, tables
 from ..errors import USAGE, BadSpec, NoInput, UserError
 from .._internal.installation import COMMAND
+from .drawn import Drawn
 from .kinds import common
 
 WITHOUT_SPEC = ("kind", "value", "broke", "x", "by", "panels", "statistic", "formula")  # a spec says these itself
@@ -131,7 +132,7 @@ def warn_of_unused(asked: dict[str, Any], kind: str, inputs: list[results.Result
              "distribution, as with --kind bar --value latency_ms")
 
 
-def warn_of_results(found: spec.Spec, drawn: kinds.Drawn, sources: list[results.Result]) -> None:
+def warn_of_results(found: spec.Spec, drawn: Drawn, sources: list[results.Result]) -> None:
     """What the plot ignores or leaves out."""
     if found["where"] and not drawn.selection:
         warn(f"the filter on {' and '.join(found['where'])} was not applied, because this plot is not drawn from a "

@@ -11,7 +11,8 @@ from .. import labels, marks, places, shares, tables
 from ...errors import BadSpec
 from ..omissions import COUNTS, Omissions
 from ..spec import Spec
-from . import Drawn, common
+from ..drawn import Drawn
+from . import common
 
 MOST_TICKS, TICKS_PER_INCH = 10, 3
 

@@ -4,7 +4,8 @@ from matplotlib.figure import Figure
 
 from .. import marks, style
 from ..spec import Spec
-from . import Drawn, common, lines
+from ..drawn import Drawn
+from . import common, lines
 from .along import name_axes
 
 GROUP_WIDTH = 0.8

@@ -8,7 +8,8 @@ from .. import labels, marks, shares, statistics, style
 from ...errors import BadSpec
 from ..omissions import COUNTS, Omissions
 from ..spec import Spec
-from . import Drawn, common
+from ..drawn import Drawn
+from . import common
 
 AT = (0.05, 0.25, 0.5, 0.75, 0.95)
 QUANTILES = [f"q{q}" for q in AT]

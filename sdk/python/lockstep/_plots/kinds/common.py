@@ -16,7 +16,7 @@ from ...errors import BadSpec, NoInput
 from ..intervals import Numbers
 from ..omissions import COUNTS, Omissions
 from ..spec import Quantity, Series, Spec
-from . import Drawn
+from ..drawn import Drawn
 
 MOST_PANELS = 12
 MOST_IN_LEGEND = 32  # so many look different

@@ -9,7 +9,8 @@ from .. import captions, labels, marks, matrices, statistics, style, tables, tic
 from ...errors import BadSpec
 from ..omissions import COUNTS, LOWER_BOUNDS, NOT_PASSED, TOTAL, Omissions
 from ..spec import Spec
-from . import Drawn, common
+from ..drawn import Drawn
+from . import common
 
 MOST_NUMBERS = 40  # rows; a cell of a column more than 14 is too narrow
 MOST_NUMBERS_ACROSS = 14

@@ -11,7 +11,8 @@ from .. import labels, marks, shares
 from ..omissions import COUNTS, Omissions
 from ..results import Place
 from ..spec import Quantity, Spec
-from . import Drawn, common
+from ..drawn import Drawn
+from . import common
 
 BINS, MOST_WHOLE_BINS = 40, 100
 

@@ -11,7 +11,8 @@ from .. import marks, statistics, style, tables, units
 from ...errors import BadSpec
 from ..formula import Formula
 from ..spec import Spec, meant
-from . import Drawn, common
+from ..drawn import Drawn
+from . import common
 from .along import aside, mark_points, name_axes, points
 
 CURVE_POINTS, MOST_MARKERS = 200, 25

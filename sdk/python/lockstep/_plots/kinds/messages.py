@@ -9,7 +9,8 @@ from .. import run_folder, statistics, style, tables, ticks, units
 from ...errors import NoInput
 from ..results import Place
 from ..spec import Spec
-from . import Drawn, common, over_time
+from ..drawn import Drawn
+from . import common, over_time
 
 MOST_KINDS = 6
 

@@ -6,7 +6,8 @@ import pandas as pd
 from .. import operations, run_folder, statistics, style, ticks
 from ...errors import BadSpec, NoInput
 from ..spec import Spec
-from . import Drawn, clients
+from ..drawn import Drawn
+from . import clients
 from .common import legend
 
 TIME = "time since start (s)"

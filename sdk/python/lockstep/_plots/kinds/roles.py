@@ -8,7 +8,7 @@ from matplotlib.patches import Patch
 
 from .. import run_folder, style
 from ...errors import BadSpec
-from . import Drawn
+from ..drawn import Drawn
 from .common import legend
 from .over_time import SHADES, TIME, dotted, one_run
 

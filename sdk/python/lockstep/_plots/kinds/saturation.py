@@ -13,7 +13,8 @@ from ...errors import BadSpec
 from ..._internal.installation import COMMAND
 from ..omissions import COUNTS, TOTAL, Omissions
 from ..spec import Quantity, Spec
-from . import Drawn, common
+from ..drawn import Drawn
+from . import common
 
 LOADS = ("workload.clients", "workload.pipeline", "workload.rate")
 COLUMNS = ["panel", "series", "load", "n", "throughput", "throughput_low", "throughput_high", "latency", "low", "high"]
