@@ -5,6 +5,7 @@
 #include <map>
 
 #include "sim/scenario/scenario.hpp"
+#include "sim/world/overdue.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -10,9 +10,10 @@
 #include <vector>
 
 #include "sim/check/history.hpp"
-#include "sim/world/overdue.hpp"
 
 namespace lockstep::sim {
+
+class OverdueOperations;
 
 struct Served {
   double operations = 0;  // those that ended ok, of all that ended or are overdue; NaN: none

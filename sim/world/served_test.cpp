@@ -7,6 +7,7 @@
 #include <map>
 
 #include "core/base/random.hpp"
+#include "sim/world/overdue.hpp"
 
 namespace lockstep::sim {
 namespace {

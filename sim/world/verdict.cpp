@@ -6,6 +6,7 @@
 #include "sim/check/judging/send_times.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/world/model_checks.hpp"
+#include "sim/world/overdue.hpp"
 #include "sim/world/served.hpp"
 #include "sim/world/workload/window.hpp"
 
