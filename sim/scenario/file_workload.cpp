@@ -20,10 +20,11 @@ std::uint32_t peers_in_share(Ratio share, std::uint32_t nodes) {
 }  // namespace
 
 bool takes_file_workload(const ProtocolFormat& format) {
-  return !format.has_clients && format.operations == std::vector<std::string>{"search", "fetch"};
+  return !format.search_strategies.empty();
 }
 
-FileWorkload read_file_workload(Reader& workload, std::uint32_t nodes) {
+FileWorkload read_file_workload(Reader& workload, const ProtocolFormat& format,
+                                std::uint32_t nodes) {
   FileWorkload files;
   files.copies = static_cast<std::uint32_t>(workload.integer("copies", files.copies, 0, nodes));
   files.liars = peers_in_share(workload.ratio("liars", {}), nodes);
@@ -31,7 +32,7 @@ FileWorkload read_file_workload(Reader& workload, std::uint32_t nodes) {
     workload.fail("liars", "all peers would lie, and only honest peers search; lower the share");
   files.free_riders = peers_in_share(workload.ratio("free_riders", {}), nodes);
   files.strategy =
-      static_cast<std::uint8_t>(workload.choice("strategy", {"flood", "ring", "walkers"}, 0));
+      static_cast<std::uint8_t>(workload.choice("strategy", format.search_strategies, 0));
   return files;
 }
 
@@ -41,7 +42,7 @@ std::optional<FileWorkload> file_workload_of(const Scenario& scenario) {
     return std::nullopt;
   const Document document = Document::from_text(scenario.file, scenario.resolved);
   Reader workload = Reader(document).object("workload");
-  return read_file_workload(workload, scenario.nodes);
+  return read_file_workload(workload, *scenario.format, scenario.nodes);
 }
 
 void refuse_oversized_files(const Reader& workload, const Workload& load, const FileWorkload& files,

@@ -18,14 +18,14 @@ struct FileWorkload {
   std::uint32_t copies = 1;       // of each file, on different peers
   std::uint32_t liars = 0;        // peers; fewer than all
   std::uint32_t free_riders = 0;  // peers
-  std::uint8_t strategy = 0;      // the place in "flood", "ring", "walkers"
+  std::uint8_t strategy = 0;      // the place in ProtocolFormat::search_strategies
 };
 
-// Whether the protocol has no clients, and its operations are "search" and "fetch".
 [[nodiscard]] bool takes_file_workload(const ProtocolFormat& format);
 
 // Takes its keys from `workload`, and leaves the others.
-[[nodiscard]] FileWorkload read_file_workload(Reader& workload, std::uint32_t nodes);
+[[nodiscard]] FileWorkload read_file_workload(Reader& workload, const ProtocolFormat& format,
+                                              std::uint32_t nodes);
 // None if the scenario has no such workload.
 [[nodiscard]] std::optional<FileWorkload> file_workload_of(const Scenario& scenario);
 

@@ -38,7 +38,8 @@ std::vector<std::string> with_those_of_the_world(std::vector<std::string> own, b
     own.emplace_back(witness);
   if (!has_records) return own;
   for (const char* witness : {"records_lost", "wiped", "torn_tail", "start_refused", "bit_flipped",
-                              "misdirected", "sync_failed", "disk_stalled", "disk_full", "tail_lost"})
+                              "misdirected", "sync_failed", "disk_stalled", "disk_full",
+                              "tail_lost"})
     own.emplace_back(witness);
   return own;
 }

@@ -72,6 +72,9 @@ struct ProtocolFormat {
   std::shared_ptr<const byzantine::Declaration> byzantine = {};
   // Describes `rules`, or some of them. add_rules() fills both, and `liveness_rules`.
   RuleTable rule_table = {};
+  // If there are any, the nodes themselves search for files (file_workload.hpp), by default with
+  // the first of these strategies.
+  std::vector<std::string> search_strategies = {};
 };
 
 // By that word or by one of its own (`plays`).

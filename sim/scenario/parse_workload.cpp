@@ -270,7 +270,7 @@ Workload read_requests_of_peers(Reader reader, const ParseContext& context) {
   read_load(reader, workload);
   if (const auto mix = reader.take("mix")) read_mix(*mix, context.format, workload);
   read_span(reader, context, workload);
-  const FileWorkload files = read_file_workload(reader, context.nodes);
+  const FileWorkload files = read_file_workload(reader, context.format, context.nodes);
   reader.finish();
   refuse_oversized_files(reader, workload, files, context.nodes, context.duration);
   return workload;

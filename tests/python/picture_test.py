@@ -85,7 +85,8 @@ class Data(Pictures):
                          [["1", "2 4"], [], ["3", "1"], []])
 
     def test_a_stored_trace_keeps_the_picture(self) -> None:
-        picture = self.report("messages", "demo/messages.json")["picture"]
+        """A page on several results has the diagram of a run with a violation."""
+        picture = self.report("violation", "studies/found_bug/small.json")["picture"]
         self.lockstep("report", str(self.result), "-o", "stored.html")
         stored = html.unescape((self.folder / "stored.html").read_text(encoding="utf-8"))
         self.assertIn(json.dumps(picture["changes"], separators=(",", ":")), stored)

@@ -19,6 +19,9 @@
 namespace lockstep::sim {
 namespace {
 
+// In the order of flood::Strategy.
+std::vector<std::string> strategy_names() { return {"flood", "ring", "walkers"}; }
+
 constexpr std::uint64_t most_shared = std::uint64_t{64} << 20;  // bytes of one file in a simulation
 
 NodeId read_peer(const Value& value, std::uint32_t nodes) {
@@ -79,8 +82,7 @@ flood::Request read_search(Reader& order) {
   if (search.text.empty() || search.text.size() > flood::longest_text)
     order.fail("search", "a query must be 1 to 128 bytes long");
   search.by = static_cast<flood::By>(order.choice("by", {"name", "words"}, 0));
-  search.strategy =
-      static_cast<flood::Strategy>(order.choice("strategy", {"flood", "ring", "walkers"}, 0));
+  search.strategy = static_cast<flood::Strategy>(order.choice("strategy", strategy_names(), 0));
   search.ttl = static_cast<std::uint8_t>(order.integer("ttl", 0, 1, 255));
   search.permille = static_cast<std::uint16_t>(order.integer("permille", 1000, 1, 1000));
   search.everywhere = order.boolean("everywhere", false);
@@ -194,7 +196,8 @@ ProtocolFormat flood_format() {
           true),
       .other_roles = {"peer", "away"},
       .figures = {{"searches", count, "Searches that were answered"},
-                  {"searches_with_hits", count, "Searches that found at least one source, true or false"},
+                  {"searches_with_hits", count,
+                   "Searches that found at least one source, true or false"},
                   {"queries", count, "Queries sent; an expanding-ring search sends several"},
                   {"query_messages", count, "Messages that carried a query one hop"},
                   {"query_messages_repeated", count,
@@ -214,6 +217,7 @@ ProtocolFormat flood_format() {
                   {"chunk_bytes_wasted", bytes,
                    "Total size of the requested chunks that arrived and were not written"}}};
   add_missing(all.figures, FloodTally::metrics());
+  all.search_strategies = strategy_names();
   add_rules(all, flood_rule_table());
   return all;
 }

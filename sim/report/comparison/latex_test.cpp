@@ -135,7 +135,8 @@ Overview sample_with_part() {
       {"a", "3", "0", "", "4", "0", "4"}};
   overview.questions[0].set_up = R"({"protocol": "raft", "nodes": 5, "values": {"t": "3 s", "n": 1},
       "network": {"latency": "uniform 1..5 ms", "loss": "1/10", "wire": false},
-      "faults": [{"at": "${t}", "crash": "n${n}"}], "sweep": {"nodes": [3, 5], "values.n": [1, 2], "repeat": 9}})";
+      "faults": [{"at": "${t}", "crash": "n${n}"}],
+      "sweep": {"nodes": [3, 5], "values.n": [1, 2], "repeat": 9}})";
   overview.questions[1].set_up = R"({"protocol": "raft", "nodes": 7,
       "network": {"latency": "uniform 1..5 ms", "loss": "1/10", "wire": false}})";
   overview.set_ups = {{overview.questions[0], 7, 0}, {overview.questions[1], 5, 2}};

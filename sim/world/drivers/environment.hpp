@@ -19,6 +19,7 @@
 #include "sim/world/console.hpp"
 #include "sim/world/deletions.hpp"
 #include "sim/world/drivers/event_queue.hpp"
+#include "sim/world/drivers/lost_tail.hpp"
 #include "sim/world/drivers/message_router.hpp"
 #include "sim/world/drivers/node_timers.hpp"
 #include "sim/world/drivers/runaway.hpp"
@@ -340,22 +341,8 @@ class Environment final : public FaultableSimulation, public Console<typename P:
     return step.nodes[n].disk.flip_last(run.disk_fault_random);
   }
   [[gnu::cold]] LostTail lose_tail(std::uint32_t n, const DiskFault& fault) override {
-    LostTail lost{.records = fault.records};
-    if constexpr (provides::replicated_tail<P>) {
-      lost.only_replicated = !fault.unreplicated;
-      if (lost.only_replicated) lost.records = std::min(lost.records, replicated_tail(n));
-    }
-    lost.records = step.nodes[n].disk.lose_tail(lost.records);
-    if (lost.records > 0) step.nodes[n].last_obsolete_message = run.last_message;
-    return lost;
-  }
-  [[gnu::cold]] std::size_t replicated_tail(std::uint32_t n) const {
-    std::vector<Records> others(run.endpoints.nodes);
-    for (std::uint32_t other = 0; other < run.endpoints.nodes; ++other) {
-      if (other != n && !run.faults.is(other, condition::altered_disk))
-        others[other] = read_disk(other).value_or(Records());
-    }
-    return P::replicated_tail(read_disk(n).value_or(Records()), others);
+    return lose_tail_of(n, fault, run, step,
+                        [this](std::uint32_t one) { return read_disk(one).value_or(Records()); });
   }
   void misdirect(std::uint32_t n, bool misdirects) override {
     step.nodes[n].disk.faults.misdirects = misdirects;
@@ -377,17 +364,7 @@ class Environment final : public FaultableSimulation, public Console<typename P:
     return step.nodes[n].copy == 0 ? std::nullopt : std::optional(step.nodes[n].copy);
   }
 
-  [[gnu::cold]] std::vector<NodeView> views() const override {
-    std::vector<NodeView> views;
-    for (std::uint32_t n = 0; n < run.endpoints.nodes; ++n) {
-      const Node& node = step.nodes[n];
-      views.push_back({});
-      if (!node.machine) continue;
-      const RoleView role = step.protocol.role(*node.machine);
-      views.back() = {true, role.role, role.term, node.disk.busy()};
-    }
-    return views;
-  }
+  [[gnu::cold]] std::vector<NodeView> views() const override { return step.views(); }
 
   [[gnu::cold]] void disturbed() override {
     run.claims.disturbed(run.now, run.recovery);

@@ -170,6 +170,15 @@ class CheckedStep {
   }
 
   [[nodiscard]] Cluster<Machine> cluster() const { return nodes.cluster(run_.channels.links()); }
+  [[nodiscard]] std::vector<NodeView> views() const {
+    std::vector<NodeView> all(run_.endpoints.nodes);
+    for (std::uint32_t n = 0; n < run_.endpoints.nodes; ++n) {
+      if (!nodes[n].machine) continue;
+      const RoleView role = protocol.role(*nodes[n].machine);
+      all[n] = {true, role.role, role.term, nodes[n].disk.busy()};
+    }
+    return all;
+  }
   [[nodiscard]] Instance instance(std::uint32_t n) const {
     return {run_.id(nodes.endpoint_of(n)), nodes.is_copy(n)};
   }
