@@ -225,6 +225,8 @@ simulator_test(python.answer default python/answer_test.py)
 lockstep_test(demo default RUN cli/demo_test.py $<TARGET_FILE:lockstep>
               BUILDS lockstep lockstep-run lockstep-run-raft lockstep-run-hosted lockstep-fuzz lockstep-engine)
 simulator_test(fuzz default fuzz/fuzz.py)
+simulator_test(fuzz.digests quick fuzz/digests_test.py WITH protocols)
+supervisor_test(fuzz.digests.programs quick fuzz/digests_test.py WITH programs)
 simulator_test(fuzz.damaged_values default fuzz/damaged_values.py)
 supervisor_test(fuzz.programs default fuzz/programs_test.py)
 simulator_test(findings default python/findings_test.py WITH Protocols)
