@@ -180,12 +180,6 @@ Settings settings_of(const Scenario& scenario) {
 // A scenario cannot change that, so the shrinker cannot make a correct program fail.
 Scenario with_final_phase(Scenario scenario, Duration timeout) {
   begin_final_phase(scenario);
-  const FinalRepairs needed{.heals = !scenario.faults.empty() || !scenario.network.loss.never(),
-                            .resumes = has_fault<Pause>(scenario),
-                            .restarts = has_fault<Crash>(scenario) || has_fault<Wipe>(scenario) ||
-                                        !scenario.down.empty()};
-  for (const Fault& repair : final_repairs(needed, *scenario.final_phase))
-    scenario.faults.push_back(repair);
   scenario.duration = scenario.duration + timeout * 2 + recovery_period + longest_final_reads;
   return scenario;
 }

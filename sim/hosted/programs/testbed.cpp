@@ -10,10 +10,8 @@
 #include "sim/hosted/programs/server_checks.hpp"
 #include "sim/hosted/programs/start_up.hpp"
 #include "sim/hosted/supervisor/host.hpp"
-#include "sim/scenario/program_files.hpp"
 #include "sim/world/disk.hpp"
 #include "sim/world/ending.hpp"
-#include "sim/world/faults/killed.hpp"
 #include "sim/world/step/run_state.hpp"
 
 namespace lockstep::sim::programs {
@@ -60,7 +58,7 @@ class Testbed final : public PhaseLogic {
   void supervise();
   void release_clients_if_ready();
   void follow_break();
-  bool end_faults();
+  [[nodiscard]] std::vector<NodeDamage> damage_of_nodes();
   void conclude();
   void amend(Outcome& outcome) const;
   [[nodiscard]] Instant end_of_round() const {
@@ -170,7 +168,7 @@ void Testbed::supervise() {
   // A fault that waits for a start or a sync may still strike after the limit.
   if (state.now >= limit_ && (!calm_since_ || state.faults.strike_number() != ended_strikes_)) {
     const Instant latest_disturbance = state.recovery.calm_since;
-    healthy_since_ = end_faults() ? state.now : latest_disturbance;
+    healthy_since_ = end_observed_faults(state, damage_of_nodes()) ? state.now : latest_disturbance;
     calm_since_ = state.now;
     ended_strikes_ = state.faults.strike_number();
   }
@@ -180,7 +178,7 @@ void Testbed::supervise() {
     is_concluded_ = true;
     state.end = state.now;
   }
-  // The orders of end_faults() come first.
+  // The orders of the ending come first.
   if (calm_since_) state.faults.world().at(state.now, [this] { conclude(); });
   Instant next = state.now + supervision_interval;
   if (state.now < limit_) next = std::min(next, limit_);
@@ -188,29 +186,17 @@ void Testbed::supervise() {
   state.faults.world().at(next, [this] { supervise(); });
 }
 
-// Returns whether any fault was in effect.
-bool Testbed::end_faults() {
-  RunState& state = this->state();
-  const Network& network = scenario_.network;
-  bool heals =
-      !state.channels.links().untouched() || !state.faults.is_even() || !network.loss.never();
-  bool resumes = false, restarts = false;
+std::vector<NodeDamage> Testbed::damage_of_nodes() {
+  std::vector<NodeDamage> nodes;
   for (std::uint32_t node = 0; node < scenario_.nodes; ++node) {
     const DiskFaults& disk = simulator().disk_faults(node);
-    heals = heals || disk.full || disk.fails;
-    // A correct server may refuse all work after a failed sync, until its operator restarts it.
-    if (const Computer& computer = servers_[node].computer();
-        computer.is_running() && computer.has_met_failed_sync()) {
-      for (const std::string_view verb : {kill_verb, std::string_view("start")})
-        state.faults.world().order(node, std::string(verb));
-    }
-    resumes = resumes || simulator().is_paused(node);
-    restarts =
-        restarts || !state.faults.world().is_up(node) || state.faults.is(node, condition::killed);
+    const Computer& computer = servers_[node].computer();
+    nodes.push_back(
+        {.is_paused = simulator().is_paused(node),
+         .has_faulty_disk = disk.full || disk.fails,
+         .has_met_failed_sync = computer.is_running() && computer.has_met_failed_sync()});
   }
-  for (const Fault& repair : final_repairs({heals, resumes, restarts}, state.now))
-    state.faults.strike(repair);
-  return heals || resumes || restarts;
+  return nodes;
 }
 
 void Testbed::conclude() {

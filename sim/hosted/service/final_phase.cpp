@@ -39,21 +39,6 @@ std::set<std::string> final_keys(const Service& service, const sim::Scenario& sc
   return keys;
 }
 
-// Returns when the last fault has ended. A node that is down stays down, because the protocol may
-// not allow restarts, so a crash with a duration must have the time to end by itself.
-Instant await_faults(sim::Scenario& scenario, Instant end) {
-  Instant calm = end;
-  for (sim::Fault& fault : scenario.faults) {
-    if (fault.from >= end) continue;  // it waits for the debugger
-    if (fault.when == sim::Fault::When::at) {
-      if (fault.lasts) fault.lasts = std::min(*fault.lasts, end - fault.from);
-      continue;
-    }
-    calm = std::max(calm, fault.until + fault.trigger.after + fault.lasts.value_or(Duration(0)));
-  }
-  return calm;
-}
-
 void add_final_reads(const Service& service, const std::set<std::string>& keys, Instant calm,
                      sim::Scenario& scenario) {
   const Instant at = scenario.final_reads.value();
@@ -96,10 +81,7 @@ std::optional<sim::Scenario> with_final_phase(const sim::Scenario& scenario) {
   sim::Scenario longer = scenario;
   const sim::Workload& load = longer.workload;
   longer.until = {};
-  sim::begin_final_phase(longer);
-  const Instant calm = await_faults(longer, *longer.final_phase);
-  for (const sim::Fault& repair : sim::final_repairs({.heals = true, .resumes = true}, calm))
-    longer.faults.push_back(repair);
+  const Instant calm = sim::begin_final_phase(longer);
   // An update may pass through every node, and each hop may need a round trip.
   const Duration hops = sim::longest_message(scenario, true) * 2 * scenario.nodes;
   const Duration wait = scenario.expect.converges_within.value_or(

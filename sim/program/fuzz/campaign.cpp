@@ -18,6 +18,7 @@
 #include "sim/program/fuzz/scheduler.hpp"
 #include "sim/program/fuzz/shared_state_sample.hpp"
 #include "sim/program/fuzz/strategies.hpp"
+#include "sim/program/fuzz/subject.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/scenario/write_json.hpp"
@@ -52,9 +53,9 @@ Json answer_of(const Scenario& scenario, const Outcome& outcome) {
   return answer;
 }
 
-// The same seeds whatever else is run. A campaign of programs may be too short to have one of them.
+// The same seeds whatever else is run. A campaign with few runs may have none of them.
 bool is_run_twice(const CampaignPlan& plan, std::uint64_t seed) {
-  if (!plan.programs.empty() && seed == plan.first) return plan.twice_percent > 0;
+  if (seed == plan.first && has_few_runs(plan)) return plan.twice_percent > 0;
   return mix_seed(seed, 0x7477) % 100 < plan.twice_percent;
 }
 
@@ -62,8 +63,9 @@ bool is_walk(const guided::Recipe& recipe) { return recipe.method == guided::Rec
 
 RunOptions options_of(const CampaignPlan& plan, bool tests_shared_state) {
   RunOptions options;
-  options.keep_history = !plan.programs.empty() || !is_built_in(plan.protocol);  // for NeverSeen
-  options.search_steps = plan.programs.empty() ? campaign_search_steps : program_search_steps;
+  // NeverSeen reads the history.
+  options.keep_history = !subject_of(plan).shows_steps || !is_built_in(plan.protocol);
+  options.search_steps = has_few_runs(plan) ? program_search_steps : campaign_search_steps;
   options.tests_shared_state = tests_shared_state;
   return options;
 }
@@ -105,7 +107,7 @@ std::string perform(const CampaignPlan& plan, const std::string& task) {
     text = write_json(scenario_of(plan, recipe));
     if (is_for_crash_point(recipe)) at_crash_point = recipe;
     is_observed = recipe.method != guided::Recipe::Method::broad;
-    if (!plan.programs.empty() && is_run_twice(plan, recipe.seed)) difference.emplace();
+    if (subject_of(plan).starts_processes && is_run_twice(plan, recipe.seed)) difference.emplace();
   }
   Scenario scenario = parse_scenario(name, text);
   scenario.expect.strict = false;  // strict mode applies to the sum of the runs
@@ -183,7 +185,7 @@ class Campaign {
         events_(events),
         result_(plan.protocol),
         pool_([&plan](const std::string& task) { return perform(plan, task); }, plan.jobs,
-              worker_limits(plan.patience, !plan.programs.empty()), host_of(plan)),
+              worker_limits(plan.patience, subject_of(plan)), host_of(plan)),
         next_(plan.first) {}
 
   guided::Recipe next_recipe() { return scheduler_.next(next_++); }
@@ -202,7 +204,7 @@ class Campaign {
   // REQUIRES: replay_corpus() was called.
   CampaignResult run() {
     const bool has_seeds = plan_.part != CampaignPlan::Part::replays;
-    const bool is_dear = !plan_.programs.empty();  // so no run waits in a queue
+    const bool is_dear = has_few_runs(plan_);  // so no run waits in a queue
     const std::size_t wanted = is_dear ? plan_.jobs : pool_.wanted();
     while (has_seeds && !result_.interrupted) {
       while (pool_.open() < wanted && scheduler_.ready() && more()) give(first_run(next_recipe()));
@@ -214,7 +216,7 @@ class Campaign {
       if (result_.interrupted || (is_dear && result_.findings >= plan_.most_findings)) break;
       if (events_.tick) events_.tick(result_);
     }
-    if (has_seeds && !is_dear) list_liveness();
+    if (has_seeds && subject_of(plan_).shows_steps) list_liveness();
     result_.strict = plan_.strict;
     return std::move(result_);
   }

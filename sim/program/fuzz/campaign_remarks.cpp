@@ -13,6 +13,7 @@
 #include "sim/hosted/declared_limits.hpp"
 #include "sim/hosted/fuzzing.hpp"
 #include "sim/program/fuzz/generation.hpp"
+#include "sim/program/fuzz/subject.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/world/idle_remarks.hpp"
@@ -41,10 +42,10 @@ std::uint64_t runs_and_replays(const CampaignResult& result) {
   return result.runs + result.replays;
 }
 
-// Null for servers and Maelstrom programs, whose steps a campaign does not see.
+// Null if the campaign does not see the steps that it describes.
 const hosted::Description* description_of(const CampaignPlan& plan) {
   const auto& definition = protocol_named(plan.protocol).format.definition;
-  return definition && plan.programs.empty() ? &definition->description() : nullptr;
+  return definition && subject_of(plan).shows_steps ? &definition->description() : nullptr;
 }
 
 bool lacks_requests(const CampaignPlan& plan, const CampaignResult& result) {
@@ -229,9 +230,9 @@ std::vector<std::string> remark_lines(const CampaignPlan& plan, const CampaignRe
   std::vector<std::string> lines = shown.lines(runs_and_replays(result));
   if (result.findings > 0) return lines;
   std::vector<std::string> clauses;
-  // A campaign of programs prints a warning for each of these checks.
+  // A campaign with few runs prints a warning for each of these checks.
   if (const std::string names = partly_judged_checks(result.checks);
-      !names.empty() && plan.programs.empty())
+      !names.empty() && !has_few_runs(plan))
     clauses.push_back("did not check " + names);
   if (shown != all) clauses.emplace_back("had generated faults or settings without effect");
   if (!clauses.empty())

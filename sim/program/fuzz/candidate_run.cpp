@@ -4,10 +4,10 @@
 #include "sim/program/fuzz/programs.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/scenario/parse.hpp"
-#include "sim/scenario/program_files.hpp"
 #include "sim/scenario/write_json.hpp"
 #include "sim/search/fuzz/shrink_edits.hpp"
 #include "sim/search/fuzz/shrink_suspects.hpp"
+#include "sim/world/subject.hpp"
 #include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
@@ -41,19 +41,18 @@ HistoryOperation operation_from(const Json& told) {
 
 Json answer_for_candidate(const std::string& task) {
   const Scenario scenario = parse_scenario("candidate", std::string_view(task).substr(2));
-  const bool of_programs = runs_programs(*scenario.format);
+  const bool is_slow = subject_of(*scenario.format).run_cost == RunCost::high;
   RunOptions options;
   options.tests_shared_state = task[0] == '+';
-  options.keep_history = task[1] == '+' || of_programs;
-  options.search_steps = of_programs ? program_search_steps : campaign_search_steps;
+  options.keep_history = task[1] == '+' || is_slow;
+  options.search_steps = is_slow ? program_search_steps : campaign_search_steps;
   const Outcome outcome = execute(scenario, FabricKind::loop, options);
   Json answer{{"digest", outcome.digest}};
   for (const RunEnd& end : ends_of(outcome, scenario.format))
     answer["ends"].push_back(json_of(end));
   for (const Violation& violation : outcome.violations) {
     std::vector<std::uint64_t> suspects;
-    if (of_programs)
-      suspects = suspect_operations(outcome.history, violation, options.search_steps);
+    if (is_slow) suspects = suspect_operations(outcome.history, violation, options.search_steps);
     answer["violations"].push_back({{"at", violation.at.ns()}, {"suspects", suspects}});
   }
   if (!outcome.violations.empty() && !outcome.composed.empty())

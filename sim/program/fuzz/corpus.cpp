@@ -14,6 +14,7 @@
 #include "sim/program/fuzz/programs.hpp"
 #include "sim/program/fuzz/stored_scenario.hpp"
 #include "sim/program/fuzz/strategies.hpp"
+#include "sim/program/fuzz/subject.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/search/fuzz/pretty.hpp"
 #include "sim/world/trace/json_text.hpp"
@@ -122,7 +123,7 @@ void Corpus::load_finding(const fs::path& file) {
 // The other subject may be this protocol in another checkout, whose findings must not get lost.
 // Only a protocol declares enough to tell whether the scenario is fair to it.
 void Corpus::borrow_finding(const fs::path& file, const Json& stored) {
-  if (!plan_.programs.empty()) {
+  if (subject_of(plan_).needs_scenario_file) {
     ++foreign_files_;
     return;
   }

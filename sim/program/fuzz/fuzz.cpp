@@ -36,7 +36,6 @@
 #include "sim/program/words.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/parse.hpp"
-#include "sim/search/fuzz/draw_programs.hpp"
 #include "sim/search/fuzz/pretty.hpp"
 #include "sim/search/walk/walk.hpp"
 #include "sim/world/byzantine/declaration.hpp"
@@ -125,12 +124,12 @@ void read_strategies(const FuzzFlags& flags, CampaignPlan& plan) {
       throw BadUsage(fmt::format("--without: expected one of {}, not {}", fmt::join(known, ", "),
                                  in_quotes(name)));
   }
-  const bool tests_servers = plan.base && runs_programs(*plan.base);
-  if (!without.empty() && !is_guided(plan) && !tests_servers)
+  const bool has_crash_points = subject_of(plan).shows_system_calls;
+  if (!without.empty() && !is_guided(plan) && !has_crash_points)
     throw BadUsage("--without: the campaign has only one strategy; omit the flag");
   plan.strategies = {without};
   find_misfits(plan);
-  if (!plan.strategies.has(guided::Strategy::broad) && !has_dense_runs(plan) && !tests_servers) {
+  if (!plan.strategies.has(guided::Strategy::broad) && !has_dense_runs(plan) && !has_crash_points) {
     throw BadUsage("--without broad: the campaign has no dense runs either (" +
                    obstacle_to(plan, "dense") + "); keep one of the two");
   }
@@ -193,7 +192,7 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
   if (flags.minutes) {
     plan.time = std::chrono::seconds(static_cast<std::int64_t>(*flags.minutes * 60));
   } else if (plan.last == UINT64_MAX) {
-    plan.time = std::chrono::minutes(plan.programs.empty() ? 1 : program_campaign_minutes);
+    plan.time = std::chrono::minutes(has_few_runs(plan) ? program_campaign_minutes : 1);
   }
   read_strategies(flags, plan);
   if (flags.strict) plan.strict = true;
@@ -204,7 +203,7 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
   plan.dies = flags.dies;
   plan.hangs = flags.hangs;
   if (flags.shard_result) plan.part = CampaignPlan::Part::seeds;
-  if (plan.programs.empty()) return plan;
+  if (!subject_of(plan).needs_scenario_file) return plan;
   find_start_of_service(plan);
   if (!plan.strategies.has(guided::Strategy::broad) && !plan.crash_points) {
     throw BadUsage("--without broad: the campaign has no crash points either (" +
@@ -227,7 +226,7 @@ class Ticker {
   }
   void show(const CampaignResult& result) {
     const double wall = result.wall_seconds;
-    if (wall < next_ || (result.runs == 0 && wall < 10 && !plan_.programs.empty())) return;
+    if (wall < next_ || (result.runs == 0 && wall < 10 && has_few_runs(plan_))) return;
     next_ = wall + (terminal_ ? 1 : 10);
     fmt::print(stderr, "{}{}{}", terminal_ ? "\r\033[K" : "", text(result), terminal_ ? "" : "\n");
     std::fflush(stderr);
@@ -314,8 +313,9 @@ int fuzz(const FuzzFlags& flags) {
   if (flags.shard_result) return fuzz_shard(plan, *flags.shard_result);
   if (!flags.no_write) require_writable(fs::path(flags.out) / folder_of_findings(plan));
   if (!flags.json) {
-    fmt::print("fuzz {}: seeds {}..{}\n", plan.programs.empty() ? plan.protocol : plan.programs,
-               plan.first, plan.last == UINT64_MAX ? "" : std::to_string(plan.last));
+    fmt::print("fuzz {}: seeds {}..{}\n",
+               subject_of(plan).needs_scenario_file ? plan.programs : plan.protocol, plan.first,
+               plan.last == UINT64_MAX ? "" : std::to_string(plan.last));
     std::fflush(stdout);
   }
   Findings findings(plan, flags);
@@ -339,7 +339,7 @@ int fuzz(const FuzzFlags& flags) {
                                      : run_distributed_campaign(plan, flags, events);
     log.end(fmt::format("{} runs, {} found", result->runs, result->findings));
   }
-  if (!plan.programs.empty()) complete_checks(plan, *result);
+  if (subject_of(plan).starts_processes) complete_checks(plan, *result);
   list_tolerance(plan, *result);
   if (result->findings == 0) result->never_seen.list_unanswered_operations(result->checks);
   if (corpus) corpus->save();

@@ -14,6 +14,7 @@
 #include "sim/program/fuzz/crash_points.hpp"
 #include "sim/program/fuzz/programs.hpp"
 #include "sim/program/fuzz/strategies.hpp"
+#include "sim/program/fuzz/subject.hpp"
 #include "sim/scenario/fault_bound.hpp"
 #include "sim/search/fuzz/draw_programs.hpp"
 #include "sim/search/fuzz/uneven_links.hpp"
@@ -91,7 +92,7 @@ Json walked_scenario(const CampaignPlan& plan, const guided::Recipe& recipe) {
     options.tests_shared_state = false;
     return perform_walk(plan, recipe, options, true, save).scenario.dump();
   };
-  WorkerPool pool(work, 1, worker_limits(plan.patience, false));
+  WorkerPool pool(work, 1, worker_limits(plan.patience, subject_of(plan)));
   pool.give(0, "");
   std::optional<WorkerAnswer> answer;
   while (!answer) answer = pool.take(std::chrono::milliseconds(200));
@@ -156,7 +157,7 @@ walk::Result perform_walk(const CampaignPlan& plan, const guided::Recipe& recipe
 }
 
 Json drawn_scenario(const CampaignPlan& plan, std::uint64_t seed) {
-  if (!plan.programs.empty()) return program_scenario(plan, seed);
+  if (subject_of(plan).needs_scenario_file) return program_scenario(plan, seed);
   const FaultModel model = fault_model_of(plan);
   return draw_within(plan, model, plan.base.has_value(), seed, [&](std::uint64_t one) {
     return generated_scenario(plan, model.protocol(), one);

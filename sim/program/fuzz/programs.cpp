@@ -12,11 +12,10 @@
 #include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/own_command.hpp"
 #include "sim/program/fuzz/crash_points.hpp"
+#include "sim/program/fuzz/subject.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/program/run/output_log.hpp"
-#include "sim/scenario/fuzz_limits.hpp"
 #include "sim/scenario/parse.hpp"
-#include "sim/scenario/program_files.hpp"
 #include "sim/scenario/units.hpp"
 #include "sim/search/fuzz/draw_programs.hpp"
 
@@ -29,7 +28,7 @@ constexpr std::uint64_t calls_of_a_dear_start = 1500, most_rounds = 8;
 // When the faults can begin: after the first success, and once a few operations are likely to have
 // succeeded with any seed. Without clients, nothing shows that.
 Duration start_of_service(const Scenario& scenario, const Outcome& outcome) {
-  if (runs_maelstrom(*scenario.format)) return milliseconds(100);  // just after `init`
+  if (const auto known = subject_of(*scenario.format).ready_after) return *known;
   if (scenario.workload.clients == 0) return scenario.duration / 4;
   std::string reason = "no operation was made";
   std::vector<Instant> successes;
@@ -60,7 +59,7 @@ Json observe_calm_run(const Scenario& scenario) {
   RunOptions options;
   options.search_steps = 1;  // the verdict does not matter here
   hosted::PhaseObserver seen;
-  if (runs_programs(*scenario.format)) options.observers.push_back(&seen);
+  if (subject_of(*scenario.format).has_phases) options.observers.push_back(&seen);
   const Outcome outcome = execute(scenario, FabricKind::loop, options);
   Instant first_write = Instant() + scenario.duration;
   for (const HistoryOperation& one : outcome.history) {
@@ -116,14 +115,15 @@ bool is_scenario_file(const std::string& path) {
 }
 
 std::string folder_of_findings(const CampaignPlan& plan) {
-  if (plan.programs.empty()) return plan.protocol;
+  if (!subject_of(plan).needs_scenario_file) return plan.protocol;
   return plan.protocol + "/" + std::filesystem::path(plan.programs).stem().string();
 }
 
 void find_start_of_service(CampaignPlan& plan) {
+  const Subject& subject = subject_of(plan);
   Json& base = *plan.base;
   // Written limits and late starts count from the start of the machines.
-  if (runs_programs(base) &&
+  if (subject.has_phases &&
       !has_any(base, {"/config/times_from", "/fuzz/from", "/fuzz/until", "/down"}))
     base["config"]["times_from"] = "ready";
   Json calm = draw_program_faults(base, plan.programs, 1, plan.budget);
@@ -131,7 +131,7 @@ void find_start_of_service(CampaignPlan& plan) {
   const Scenario scenario = parse_scenario(plan.programs, calm.dump());
   const NotesInterrupts notes;
   WorkerPool pool([&](const std::string&) { return observe_calm_run(scenario).dump(); }, 1,
-                  worker_limits(plan.patience, true));
+                  worker_limits(plan.patience, subject));
   pool.give(0, "");
   std::optional<WorkerAnswer> answer;
   while (!(answer = pool.take(std::chrono::milliseconds(200)))) {
@@ -141,7 +141,7 @@ void find_start_of_service(CampaignPlan& plan) {
   if (answer->kind == WorkerAnswer::Kind::failed) (void)observe_calm_run(scenario);
   if (answer->kind != WorkerAnswer::Kind::answered) return;  // the campaign reports that
   const Json seen = Json::parse(answer->text);
-  if (runs_programs(base) &&
+  if (subject.shows_system_calls &&
       std::ranges::count(plan.strategies.without, crash_point_strategy) == 0) {
     std::map<NodeId, std::vector<Instant>> times;
     for (const Json& point : seen.at("points"))
@@ -150,15 +150,15 @@ void find_start_of_service(CampaignPlan& plan) {
                       Duration(seen.at("start_up").get<std::int64_t>()),
                       Instant(seen.at("first_write").get<std::int64_t>()));
   }
-  if (runs_programs(base) && plan.strategies.has(guided::Strategy::rounds))
+  if (subject.has_phases && plan.strategies.has(guided::Strategy::rounds))
     add_rounds(base, scenario, seen);
   if (!has_any(base, {"/fuzz/from"})) base["fuzz"]["from"] = seen.at("from");
   (void)draw_program_faults(base, plan.programs, 1, plan.budget);  // refuses a round without room
 }
 
-WorkerLimits worker_limits(std::chrono::seconds patience, bool of_programs) {
+WorkerLimits worker_limits(std::chrono::seconds patience, const Subject& subject) {
   WorkerLimits limits{.patience = patience, .time_limit = patience * slow_run_factor};
-  if (of_programs) limits.memory.reset();
+  if (subject.starts_processes) limits.memory.reset();
   return limits;
 }
 

@@ -1,4 +1,4 @@
-// What campaigns and `shrink` do differently for a scenario of unmodified programs.
+// The parts of campaigns and `shrink` for a subject that starts processes.
 #pragma once
 
 #include <chrono>
@@ -8,6 +8,7 @@
 
 #include "sim/program/common/worker_pool.hpp"
 #include "sim/program/fuzz/campaign.hpp"
+#include "sim/world/subject.hpp"
 
 namespace lockstep::sim {
 
@@ -28,7 +29,7 @@ void find_start_of_service(CampaignPlan& plan);
 
 // Programs would inherit a limit on the address space, of which many reserve far more than they
 // use.
-[[nodiscard]] WorkerLimits worker_limits(std::chrono::seconds patience, bool of_programs);
+[[nodiscard]] WorkerLimits worker_limits(std::chrono::seconds patience, const Subject& subject);
 
 // Adds the check "repeatability".
 void complete_checks(const CampaignPlan& plan, CampaignResult& result);

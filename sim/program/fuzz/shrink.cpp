@@ -22,14 +22,13 @@
 #include "sim/program/words.hpp"
 #include "sim/scenario/capacities.hpp"
 #include "sim/scenario/parse.hpp"
-#include "sim/scenario/program_files.hpp"
 #include "sim/search/fuzz/anchor.hpp"
 #include "sim/search/fuzz/declared_limits.hpp"
-#include "sim/search/fuzz/draw_programs.hpp"
 #include "sim/search/fuzz/pretty.hpp"
 #include "sim/search/fuzz/shrink.hpp"
 #include "sim/search/fuzz/shrink_edits.hpp"
 #include "sim/search/fuzz/shrink_rounds.hpp"
+#include "sim/world/subject.hpp"
 #include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
@@ -76,10 +75,10 @@ WorkerPool::Host interpreter_for(const ProtocolFormat& format) {
 class Laboratory {
  public:
   Laboratory(const ShrinkFlags& flags, ProgressLog log, const ProtocolFormat& format)
-      : of_programs_(runs_programs(format)),
+      : shows_progress_(subject_of(format).run_cost == RunCost::high),
         patience_(flags.patience),
         time_limit_(std::max(patience_ * slow_run_factor, std::chrono::seconds(flags.seconds))),
-        pool_(run_candidate, flags.jobs, worker_limits(patience_, of_programs_),
+        pool_(run_candidate, flags.jobs, worker_limits(patience_, subject_of(format)),
               interpreter_for(format)),
         jobs_(flags.jobs),
         until_(Clock::now() + std::chrono::seconds(flags.seconds)),
@@ -183,7 +182,7 @@ class Laboratory {
   // Drops the answers to tasks before `first`.
   std::optional<WorkerAnswer> take(std::uint64_t first) {
     log_.note([this] { return state(); });
-    if (of_programs_ && Clock::now() >= next_line_) {
+    if (shows_progress_ && Clock::now() >= next_line_) {
       fmt::print(stderr, "{}\n", state());
       next_line_ = Clock::now() + between_lines;
     }
@@ -202,7 +201,7 @@ class Laboratory {
   static constexpr std::chrono::seconds between_lines{10};  // of progress
 
   NotesInterrupts notes_;
-  bool of_programs_;
+  bool shows_progress_;
   std::chrono::seconds patience_, time_limit_;
   WorkerPool pool_;
   std::size_t jobs_;
@@ -245,9 +244,10 @@ Scenario load_named(const std::string& file) {
   Json manifest = manifest_of_run(file);
   const Json seed = manifest.value("seed", Json(1));
   // The folder has no copy of a Maelstrom program, and only this file has the relative path to it.
+  const Json effective = manifest.value("effective_scenario", Json());
   if (const fs::path test = fs::path(file) / "scenario.json";
-      manifest.value(pointer_to("effective_scenario.protocol"), Json()) == "maelstrom" &&
-      fs::exists(test)) {
+      effective.contains("protocol") && effective["protocol"].is_string() &&
+      subject_of(effective).files == Subject::Files::command && fs::exists(test)) {
     manifest["effective_scenario"] = Document::load(test).json();
     manifest["scenario_file"] =
         (file / fs::path(manifest.value("scenario_file", test.string())).filename()).string();
@@ -271,7 +271,8 @@ fs::path path_of(const ShrinkFlags& flags, const Scenario& loaded) {
 Json write_result(const fs::path& path, const Json& small, const RunEnd& end,
                   const Json& original) {
   Json result = put_down(told(small, end), original, path.string());
-  if (runs_programs(original) && small.contains("expect")) result["expect"].update(small["expect"]);
+  if (subject_of(original).keeps_expectations && small.contains("expect"))
+    result["expect"].update(small["expect"]);
   (void)parse_scenario(path.string(), result.dump());
   if (write_named_output(path, pretty(result))) return result;
   throw OutputError(fmt::format("{}: cannot write; choose another with --out", path.string()));
@@ -304,7 +305,7 @@ Json plain_scenario(const Json& scenario, const std::string& file) {
   for (const char* key : {"violates", "sometimes"}) {
     if (plain.contains("expect")) plain["expect"].erase(key);
   }
-  if (!runs_programs(plain)) return with_all_kinds(std::move(plain), file);
+  if (!subject_of(plain).keeps_expectations) return with_all_kinds(std::move(plain), file);
   plain.erase("sweep");
   if (plain.contains("expect")) plain["expect"].erase("sweep");
   plain.emplace("faults", Json::array());
@@ -316,7 +317,7 @@ Json smallest_scenario(const Json& plain, const ProtocolFormat& format, const Ru
   const Trial trial{[&](const std::vector<Json>& some) { return laboratory.first_same(some); },
                     [&](const Json& one) { return laboratory.look(one); },
                     [&] { return laboratory.expired(); }};
-  Json bare = runs_programs(format) ? plain : stripped(plain, end);
+  Json bare = subject_of(format).keeps_expectations ? plain : stripped(plain, end);
   if (const Json limited = with_declared_limits(bare, format); limited != bare) {
     if (laboratory.wanted_of(laboratory.run(limited))) {
       bare = limited;
@@ -355,9 +356,9 @@ int shrink_file(ShrinkFlags flags) {
   const Scenario loaded = load_named(flags.file);
   require_loop(loaded);
   const Json scenario = Json::parse(loaded.resolved);
-  const bool of_programs = runs_programs(scenario);
-  if (of_programs && std::ranges::count(flags.given, "--seconds") == 0) flags.seconds = 600;
-  if (of_programs && std::ranges::count(flags.given, "--patience") == 0) flags.patience = 60;
+  const bool is_slow = subject_of(*loaded.format).run_cost == RunCost::high;
+  if (is_slow && std::ranges::count(flags.given, "--seconds") == 0) flags.seconds = 600;
+  if (is_slow && std::ranges::count(flags.given, "--patience") == 0) flags.patience = 60;
   if (!flags.explain_in.empty()) require_writable(flags.explain_in);
   const fs::path path = path_of(flags, loaded);
   Laboratory laboratory(flags, {path.string() + ".log", "shrink"}, *loaded.format);
@@ -379,7 +380,7 @@ int shrink_file(ShrinkFlags flags) {
   try {
     small = smallest_scenario(plain, *loaded.format, *first, laboratory);
     if (laboratory.interrupted()) throw Interrupted();
-    repeated = of_programs ? laboratory.recall_or_run(small) : laboratory.run(small);
+    repeated = is_slow ? laboratory.recall_or_run(small) : laboratory.run(small);
   } catch (const Interrupted&) {
     return keep_best(flags, path, scenario, laboratory);
   }
@@ -393,7 +394,7 @@ int shrink_file(ShrinkFlags flags) {
   }
   const Json result = write_result(path, small, *last, scenario);
   const bool complete = !laboratory.expired();
-  const bool has_report = (of_programs || !flags.explain_in.empty()) && repeated.digest;
+  const bool has_report = (is_slow || !flags.explain_in.empty()) && repeated.digest;
   const Json run =
       has_report ? confirm_with_report(flags, path, digest_text(*repeated.digest)) : Json();
   if (has_report && run.is_null()) return exit_not_deterministic;
@@ -441,12 +442,10 @@ Word shrink_word() {
             "invariant that must stay violated (default: the one FILE expects, or the first one "
             "violated)");
   word.flag("--seconds N", within(flags.seconds, 1, 86'400),
-            "stop after N seconds and keep the smallest scenario so far (600 for servers and "
-            "Maelstrom programs)");
+            "stop after N seconds and keep the smallest scenario so far (600 for servers)");
   word.flag("--jobs N", within(flags.jobs, 1, 1024), "number of worker processes");
   word.flag("--patience N", within(flags.patience, 1, 86'400),
-            "seconds without progress until a run counts as hung (60 for servers and Maelstrom "
-            "programs)");
+            "seconds without progress until a run counts as hung (60 for servers)");
   word.flag("--json", flags.json, "print only one JSON object");
   word.flag("--explain-in FOLDER", flags.explain_in, "").hidden = true;
   word.runs([&] { return shrink_file(flags); });

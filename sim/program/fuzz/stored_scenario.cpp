@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/program/fuzz/generation.hpp"
+#include "sim/program/fuzz/subject.hpp"
 #include "sim/scenario/fault_bound.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/scenario/protocol_description.hpp"
@@ -76,7 +77,7 @@ Duration duration_under(const Json& json, const std::string& key) {
 std::vector<ShortDeadline> short_deadlines(const Json& json, Scenario scenario) {
   scenario.workload.stop.reset();  // it moves with the deadline
   std::vector<ShortDeadline> deadlines;
-  if (runs_programs(json)) return deadlines;  // their author has chosen them
+  if (subject_of(json).keeps_expectations) return deadlines;
   for (const auto& [key, owed] : {std::pair{"expect.recovers_within", &owed_within},
                                   std::pair{"calm.progress_within", &progress_owed_within}}) {
     if (!json.contains(pointer_to(key))) continue;
@@ -138,7 +139,7 @@ Json with_current_programs(Json scenario, const CampaignPlan& plan, const std::s
   }
   // The times of the stored faults depend on these keys.
   for (const char* key : {"times_from", "breaks"}) {
-    if (!runs_programs(scenario)) break;
+    if (!subject_of(plan).has_phases) break;
     scenario["config"].erase(key);
     if (stored.contains(key)) scenario["config"][key] = stored[key];
   }
@@ -185,7 +186,8 @@ Json restored_scenario(Json scenario, const CampaignPlan& plan, const std::strin
   const std::string source = scenario["source"].is_string() ? scenario.value("source", "") : "";
   const bool is_generated = source.starts_with(corpus_source);
   scenario.erase("source");
-  if (!plan.programs.empty()) scenario = with_current_programs(std::move(scenario), plan, file);
+  if (subject_of(plan).needs_scenario_file)
+    scenario = with_current_programs(std::move(scenario), plan, file);
   if (scenario.contains("expect") && scenario["expect"].is_object()) {
     for (const char* key : {"violates", "ignore"}) scenario["expect"].erase(key);
   }
@@ -207,7 +209,8 @@ Json restored_scenario(Json scenario, const CampaignPlan& plan, const std::strin
   for (const ShortDeadline& deadline : short_deadlines(scenario, parsed)) {
     if (is_new(deadline.key)) relax_deadline(scenario, deadline);
   }
-  if (plan.programs.empty()) require_allowed_faults(scenario, fault_model_of(plan), file);
+  if (!subject_of(plan).needs_scenario_file)
+    require_allowed_faults(scenario, fault_model_of(plan), file);
   scenario = with_declared_limits(std::move(scenario), format);
   (void)parse_scenario(file, scenario.dump());  // a mistake here must not become a finding
   return scenario;

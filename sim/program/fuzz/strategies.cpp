@@ -9,7 +9,7 @@
 
 #include "sim/program/fuzz/crash_points.hpp"
 #include "sim/program/fuzz/generation.hpp"
-#include "sim/search/fuzz/draw_programs.hpp"
+#include "sim/program/fuzz/subject.hpp"
 #include "sim/search/fuzz/uneven_links.hpp"
 #include "sim/search/guided/probes.hpp"
 #include "sim/world/registry.hpp"
@@ -40,7 +40,7 @@ std::string switched_off(const CampaignPlan& plan, std::string_view name) {
 }
 
 std::string obstacle_to_guidance(const CampaignPlan& plan, const std::string& strategy) {
-  if (!plan.programs.empty())
+  if (!subject_of(plan).shows_steps)
     return "the fuzzer cannot see the steps of a server or a Maelstrom program";
   if (plan.byzzfuzz) return "--byzzfuzz generates only rounds";
   if (plan.base && !plan.kept) return "--from only varies the faults of its file";
@@ -75,7 +75,7 @@ std::string obstacle_to_uneven_links(const CampaignPlan& plan) {
 
 const char* unguided_strategy(const CampaignPlan& plan) {
   if (plan.byzzfuzz) return "byzzfuzz";
-  return plan.base && plan.programs.empty() ? "variations" : "broad";
+  return plan.base && !subject_of(plan).needs_scenario_file ? "variations" : "broad";
 }
 
 }  // namespace
@@ -152,7 +152,7 @@ Json strategy_report(const CampaignPlan& plan, const CampaignResult& result) {
                                  walk::strategy_name};
   const auto& attacks = protocol_named(plan.protocol).attacks;
   if (attacks && attacks->timely_links) names.emplace_back(uneven_links_strategy);
-  if (plan.base && runs_programs(*plan.base)) names.emplace_back(crash_point_strategy);
+  if (subject_of(plan).shows_system_calls) names.emplace_back(crash_point_strategy);
   if (result.strategy_runs.contains(recovery_strategy)) names.emplace_back(recovery_strategy);
   Json used = Json::object(), skipped = Json::object();
   for (const std::string& name : names) {

@@ -165,7 +165,7 @@ void take_scenario(const std::string& file, const Scenario& base, const Override
   (void)FaultModel(protocol_named(plan.protocol), plan.written, file);
   // The base has the values already, but its variations get new expectations.
   for (const auto& [path, text] : given) {
-    if (plan.programs.empty() && is_key_of({"expect", "calm"}, top_key(path)))
+    if (!subject_of(plan).needs_scenario_file && is_key_of({"expect", "calm"}, top_key(path)))
       fix_value(path, text, plan, plan.settings.overrides);
   }
   plan.strict = base.expect.strict;
@@ -201,25 +201,29 @@ void read_subject(const FuzzFlags& flags, CampaignPlan& plan) {
                                      ? *load_scenario(file, is_bare ? Overrides() : given).format
                                      : format_to_fuzz(flags.protocol);
   plan.protocol = format.name;
-  if (!faults_of_programs(format).empty()) plan.programs = file;
-  if (plan.programs.empty() && !protocol_named(format.name).attacks)
+  const bool needs_file = subject_of(format).needs_scenario_file;
+  if (needs_file) plan.programs = file;
+  if (needs_file ? file.empty() : !protocol_named(format.name).attacks)
     throw BadUsage("PROTOCOL: the fuzzer has no generator for " + format.name +
                    "; use run or sweep");
-  if (is_bare && plan.programs.empty()) {
+  if (is_bare && !needs_file) {
     plan.written = is_file ? unchanged : Json{{"protocol", flags.protocol}};
     return take_protocol(given, plan);
   }
   const Scenario base = load_scenario(file, given);
   if (base.format != &format) {
     const std::string& own = base.format->program.empty() ? base.protocol : base.format->program;
-    const bool needs_file = !faults_of_programs(*base.format).empty();
+    const bool names_file = subject_of(*base.format).needs_scenario_file;
     throw ScenarioError(file, {}, "protocol",
                         "is " + own + "; call " + own_command() + " fuzz " +
-                            command_argument(needs_file ? file : own));
+                            command_argument(names_file ? file : own));
   }
   take_scenario(file, base, given, plan);
-  if (is_file && plan.programs.empty())
-    plan.kept = values_for_guided_runs(base, unchanged, given, plan);
+  if (is_file && !needs_file) plan.kept = values_for_guided_runs(base, unchanged, given, plan);
+}
+
+const Subject& subject_of(const CampaignPlan& plan) {
+  return subject_of(protocol_named(plan.protocol).format);
 }
 
 }  // namespace lockstep::sim

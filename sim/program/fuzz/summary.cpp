@@ -15,6 +15,7 @@
 #include "sim/program/fuzz/fault_effects.hpp"
 #include "sim/program/fuzz/programs.hpp"
 #include "sim/program/fuzz/strategies.hpp"
+#include "sim/program/fuzz/subject.hpp"
 #include "sim/program/results/junit.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/protocol_description.hpp"
@@ -59,7 +60,7 @@ static std::string checks_text(const CampaignPlan& plan, const CampaignResult& r
   const auto recovery = shown.entries().find("recovery");
   if (result.strict || recovery == shown.entries().end() ||
       recovery->second.reason != no_liveness_promise)
-    return shown.text(verbose || !plan.programs.empty());
+    return shown.text(verbose || has_few_runs(plan));
   shown.remove("recovery");
   return shown.text(verbose) + "not checked: liveness (the protocol promises none)\n";
 }
@@ -82,9 +83,9 @@ std::string why_undecided(const CampaignPlan& plan, const CampaignResult& result
 std::string speed_text(const CampaignPlan& plan, const CampaignResult& result) {
   const double runs = static_cast<double>(result.runs) / result.wall_seconds;
   const double simulated = result.simulated_seconds / result.wall_seconds;
-  return plan.programs.empty()
-             ? fmt::format("{:.0f} runs/s, {:.0f} simulated seconds/s", runs, simulated)
-             : fmt::format("{:.0f} runs/min, {:.1f} simulated seconds/s", runs * 60, simulated);
+  return has_few_runs(plan)
+             ? fmt::format("{:.0f} runs/min, {:.1f} simulated seconds/s", runs * 60, simulated)
+             : fmt::format("{:.0f} runs/s, {:.0f} simulated seconds/s", runs, simulated);
 }
 
 static const char* campaign_verdict(const CampaignPlan& plan, const CampaignResult& result) {
@@ -106,7 +107,7 @@ static std::string undecided_runs_text(const CampaignResult& result) {
 }
 
 static std::string never_seen_text(const CampaignPlan& plan, const CampaignResult& result) {
-  if (result.findings > 0 || !plan.programs.empty()) return {};
+  if (result.findings > 0 || !subject_of(plan).shows_steps) return {};
   return result.never_seen.text(protocol_named(plan.protocol));
 }
 
@@ -139,7 +140,7 @@ Json CampaignSummary::json() const {
            {"verdict", campaign_verdict(plan, result)},
            {"judged", result.judged.json()},
            {"checks", described_checks(result.checks, {&protocol_named(plan.protocol).format})},
-           {"check_warnings", result.checks.warnings(!plan.programs.empty())},
+           {"check_warnings", result.checks.warnings(has_few_runs(plan))},
            {"first_seed", plan.first},
            {"last_seed", result.last_seed.value_or(plan.first)},
            {"runs", result.runs},
@@ -192,7 +193,7 @@ std::string CampaignSummary::text(bool verbose) const {
   out += fmt::format("{}: {} run{} in {:.1f} s, {}, {:.0f} messages/s; {} run twice", plan.protocol,
                      result.runs, result.runs == 1 ? "" : "s", wall, speed_text(plan, result),
                      result.messages / wall, result.twice);
-  if (!plan.programs.empty() && result.twice > 0)
+  if (subject_of(plan).starts_processes && result.twice > 0)
     out += fmt::format(", and {} of them repeated exactly", result.twice - result.differed);
   out += "\n";
   if (!result.shards.empty()) {

@@ -1,13 +1,13 @@
 #include "sim/search/explore/start.hpp"
 
 #include "sim/scenario/document.hpp"
-#include "sim/scenario/program_files.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/search/explore/traitors.hpp"
 #include "sim/search/fuzz/anchor.hpp"
 #include "sim/world/fabric/fabric.hpp"
 #include "sim/world/faults/faultable.hpp"
 #include "sim/world/registry.hpp"
+#include "sim/world/subject.hpp"
 
 namespace lockstep::sim::explore {
 namespace {
@@ -92,10 +92,10 @@ void refuse(const Scenario& scenario, const std::string& path, const std::string
 }
 
 void require_copyable_nodes(const Scenario& scenario) {
-  const bool is_maelstrom = scenario.protocol == "maelstrom";
-  if (!is_maelstrom && !runs_programs(*scenario.format)) return;
+  const Subject& subject = subject_of(*scenario.format);
+  if (!subject.starts_processes) return;
   refuse(scenario, "protocol",
-         std::string(is_maelstrom ? "Maelstrom programs" : "servers") +
+         std::string(subject.plural) +
              " cannot be explored, because a search cannot copy a process; use 'run' or "
              "'fuzz'");
 }

@@ -9,6 +9,7 @@
 #include "sim/scenario/program_files.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/world/registry.hpp"
+#include "sim/world/subject.hpp"
 
 namespace lockstep::sim {
 
@@ -35,7 +36,7 @@ std::string string_at(const Json& scenario, const Json::json_pointer& place) {
 std::vector<Json::json_pointer> places_of_files(const Json& scenario) {
   std::vector<Json::json_pointer> places;
   for (const char* key : keys_of_files) places.push_back(pointer_to(key));
-  if (scenario.value("protocol", "") == "maelstrom") {
+  if (subject_of(scenario).files == Subject::Files::command) {
     places.emplace_back("/config/bin");
     const Json::json_pointer arguments("/config/args");
     for (std::size_t i = 0; scenario.contains(arguments / i); ++i) {
@@ -52,7 +53,7 @@ std::vector<Json::json_pointer> places_of_files(const Json& scenario) {
 
 std::vector<std::string> files_from_of(const Json& scenario) {
   std::vector<std::string> folders;
-  if (scenario.value("protocol", "") != programs_protocol_name) return folders;
+  if (subject_of(scenario).files != Subject::Files::folders) return folders;
   for (const Json& folder : scenario.value(files_from_at, Json())) {
     if (folder.is_string()) folders.push_back(folder.get<std::string>());
   }

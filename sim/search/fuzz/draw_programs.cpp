@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "sim/scenario/parse.hpp"
-#include "sim/scenario/program_files.hpp"
 #include "sim/search/fuzz/fault_model.hpp"
 #include "sim/world/random_faults/dice.hpp"
 #include "sim/world/registry.hpp"
+#include "sim/world/subject.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -51,8 +51,9 @@ struct FaultWindow {
 // The start and the end of each round, which are separated by config.breaks.
 std::vector<std::pair<Duration, Duration>> rounds_of(const Json& base, Duration duration) {
   std::vector<std::pair<Duration, Duration>> rounds{{Duration(), duration}};
-  const Json breaks =
-      runs_programs(base) ? base.value(Json::json_pointer("/config/breaks"), Json()) : Json();
+  const Json breaks = subject_of(base).has_phases
+                          ? base.value(Json::json_pointer("/config/breaks"), Json())
+                          : Json();
   for (const Json& one : breaks) {
     rounds.back().second = parse_duration(one.value("from", "")).value();
     rounds.emplace_back(parse_duration(one.value("until", "")).value(), duration);
@@ -177,11 +178,12 @@ class ProgramFaults {
   Json draw_time(Json victims, Duration start, Duration wait, const Kind& kind, Json& fault) {
     enum Aim : std::uint8_t { instant, sync, reply, crash_point };
     const bool on_disk = kind.hits_several;
+    const bool can_wait = subject_of(*scenario_.format).shows_system_calls;
     const bool ends_processes = kind.name == "kill" || kind.name == "crash" || kind.name == "torn";
     const auto aim = static_cast<Aim>(
         dice_.weighted({on_disk ? 2U : 4U, on_disk ? 2U : 1U, has_clients() ? 2U : 0U,
-                        ends_processes && runs_programs(*scenario_.format) ? 2U : 0U}));
-    if (aim == instant || !runs_programs(*scenario_.format)) {  // only servers have these events
+                        ends_processes && can_wait ? 2U : 0U}));
+    if (aim == instant || !can_wait) {
       fault["at"] = to_text(start);
       return victims;
     }
@@ -286,10 +288,6 @@ Json late_starts(const Json& base) {
   return starts;
 }
 
-bool runs_programs(const Json& scenario) {
-  return scenario.value("protocol", "") == programs_protocol_name;
-}
-
 Json without_particulars(Json scenario) {
   for (const char* key : {"fuzz", "sweep", "until", "edits"}) scenario.erase(key);
   if (!scenario.contains("expect")) return scenario;
@@ -309,7 +307,8 @@ Json draw_program_faults(const Json& base, const std::string& file, std::uint64_
   // No fault can strike during a sync that takes no time.
   const char* const latency =
       dice.pick({"uniform 0.2..1 ms", "uniform 1..4 ms", "uniform 4..12 ms"});
-  if (runs_programs(base) && !scenario.contains(Json::json_pointer("/disk/latency")))
+  if (subject_of(base).shows_system_calls &&
+      !scenario.contains(Json::json_pointer("/disk/latency")))
     scenario["disk"]["latency"] = latency;
   const FuzzLimits limits =
       fuzz_limits_of(FaultModel(protocol_named(parsed.protocol), base, file), parsed);

@@ -13,8 +13,6 @@
 
 namespace lockstep::sim {
 
-[[nodiscard]] bool runs_programs(const Json& scenario);
-
 // Removes what describes one particular run, such as its assertions, and the key `fuzz`.
 [[nodiscard]] Json without_particulars(Json scenario);
 

@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "sim/scenario/parse.hpp"
-#include "sim/scenario/program_files.hpp"
 #include "sim/scenario/write_json.hpp"
 #include "sim/search/fuzz/shrink_care.hpp"
 #include "sim/search/fuzz/shrink_edits.hpp"
@@ -17,6 +16,7 @@
 #include "sim/search/fuzz/shrink_rounds.hpp"
 #include "sim/world/registry.hpp"
 #include "sim/world/run_check.hpp"
+#include "sim/world/subject.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -114,12 +114,12 @@ class Shrinker {
   Shrinker(Json scenario, const Trial& trial, bool recovery)
       : scenario_(std::move(scenario)),
         trial_(trial),
-        runs_(scenario_.value("protocol", "") == programs_protocol_name ? Runs::slow : Runs::fast),
+        has_few_runs_(subject_of(scenario_).run_cost == RunCost::high),
         recovery_(recovery),
-        care_(runs_ == Runs::slow ? Care::none : care_for(scenario_, recovery)) {}
+        care_(has_few_runs_ ? Care::none : care_for(scenario_, recovery)) {}
 
   Json run() {
-    if (runs_ == Runs::slow) {
+    if (has_few_runs_) {
       scenario_.emplace("faults", Json::array());
       run_passes();
       return std::move(scenario_);
@@ -137,45 +137,53 @@ class Shrinker {
   }
 
  private:
-  enum class Runs : std::uint8_t { slow, fast, any };
+  enum class PassCost : std::uint8_t {
+    many_runs,
+    few_runs  // a coarser pass, for a subject that cannot afford the others
+  };
   struct Pass {
     void (Shrinker::*run)();
-    Runs suits;
+    PassCost cost;
     bool is_detail = false;  // so it is not worth other seeds
   };
 
   // Returns whether another round may help. The passes that need few runs, or that make later runs
   // cheaper, come first.
   bool run_passes() {
+    using enum PassCost;
     static constexpr Pass passes[] = {
-        {&Shrinker::cut_short, Runs::any},
-        {&Shrinker::apply<last_round_alone>, Runs::slow},
-        {&Shrinker::drop_composed_messages, Runs::fast, true},
-        {&Shrinker::drop_faults, Runs::any},
-        {&Shrinker::apply<without_breaks>, Runs::slow},
-        {&Shrinker::repeat<milder_faults>, Runs::slow},
-        {&Shrinker::compress_time, Runs::slow},
-        {&Shrinker::cut_short, Runs::slow},
-        {&Shrinker::repeat<fewer_clients>, Runs::slow},
-        {&Shrinker::drop_strategies, Runs::fast},
-        {&Shrinker::repeat<plainer_rounds>, Runs::fast},
-        {&Shrinker::repeat<plainer_adversary>, Runs::fast},
-        {&Shrinker::drop_operations, Runs::any},
-        {&Shrinker::repeat<fewer_nodes>, Runs::fast},
-        {&Shrinker::repeat<fewer_clients>, Runs::fast},
-        {&Shrinker::repeat<fewer_keys>, Runs::fast},
-        {&Shrinker::drop_faults, Runs::any},
-        {&Shrinker::cut_short, Runs::slow},
-        {&Shrinker::repeat<plainer_triggers>, Runs::slow},
-        {&Shrinker::apply<joined_faults>, Runs::fast, true},
-        {&Shrinker::apply<plainer_faults>, Runs::fast, true},
-        {&Shrinker::apply<plainer_script>, Runs::fast, true},
-        {&Shrinker::repeat<rounder>, Runs::fast, true},
+        {&Shrinker::cut_short, many_runs},
+        {&Shrinker::end_early, few_runs},
+        {&Shrinker::apply<last_round_alone>, few_runs},
+        {&Shrinker::drop_composed_messages, many_runs, true},
+        {&Shrinker::drop_faults, many_runs},
+        {&Shrinker::drop_episodes, few_runs},
+        {&Shrinker::apply<without_breaks>, few_runs},
+        {&Shrinker::repeat<milder_faults>, few_runs},
+        {&Shrinker::compress_time, few_runs},
+        {&Shrinker::end_early, few_runs},
+        {&Shrinker::repeat<fewer_clients>, few_runs},
+        {&Shrinker::drop_strategies, many_runs},
+        {&Shrinker::repeat<plainer_rounds>, many_runs},
+        {&Shrinker::repeat<plainer_adversary>, many_runs},
+        {&Shrinker::drop_operations, many_runs},
+        {&Shrinker::keep_suspect_operations, few_runs},
+        {&Shrinker::repeat<fewer_nodes>, many_runs},
+        {&Shrinker::repeat<fewer_clients>, many_runs},
+        {&Shrinker::repeat<fewer_keys>, many_runs},
+        {&Shrinker::drop_faults, many_runs},
+        {&Shrinker::drop_episodes, few_runs},
+        {&Shrinker::end_early, few_runs},
+        {&Shrinker::repeat<plainer_triggers>, few_runs},
+        {&Shrinker::apply<joined_faults>, many_runs, true},
+        {&Shrinker::apply<plainer_faults>, many_runs, true},
+        {&Shrinker::apply<plainer_script>, many_runs, true},
+        {&Shrinker::repeat<rounder>, many_runs, true},
     };
     const std::uint64_t before = accepted_;
     for (const Pass& pass : passes) {
       if (trial_.expired()) return false;
-      const bool suits = pass.suits == Runs::any || pass.suits == runs_;
+      const bool suits = pass.cost == (has_few_runs_ ? few_runs : many_runs);
       if (suits && (seeds_ == 0 || !pass.is_detail)) (this->*pass.run)();
     }
     return accepted_ > before;
@@ -184,7 +192,7 @@ class Shrinker {
   // Takes the first candidate that is simpler and fails in the same way. Slow runs get only one
   // round, which ends without a measure of size.
   bool accept(Candidates candidates) {
-    if (runs_ == Runs::slow || candidates.empty()) return accept_any(std::move(candidates));
+    if (has_few_runs_ || candidates.empty()) return accept_any(std::move(candidates));
     const Size size = size_of(scenario_);
     // Examining a candidate can cost as much as running it, and often an early one is taken.
     std::ptrdiff_t count = 8;
@@ -206,7 +214,7 @@ class Shrinker {
       return one == scenario_ || rejected_.contains(hash_of_candidate(one));
     };
     if (seeds_ == 0) std::erase_if(candidates, is_known);
-    if (runs_ == Runs::slow)
+    if (has_few_runs_)
       std::erase_if(candidates, [&](const Json& one) { return !is_sensible(one); });
     keep_allowed(candidates, scenario_, care_);
     if (seeds_ > 0) {
@@ -279,15 +287,14 @@ class Shrinker {
   }
 
   void cut_short() {
-    if (runs_ == Runs::slow) {
-      accept(ended_early(scenario_, look()));
-    } else if (!recovery_) {
-      accept(shorter(scenario_, look().broke));
-    }
+    if (!recovery_) accept(shorter(scenario_, look().broke));
   }
 
-  void drop_faults() {
-    if (runs_ == Runs::fast) return reduce(faults_at);
+  void end_early() { accept(ended_early(scenario_, look())); }
+
+  void drop_faults() { reduce(faults_at); }
+
+  void drop_episodes() {
     accept(single_episodes(scenario_));
     for (std::size_t i = count_episodes(scenario_); i-- > 0;)
       accept({without_episode(scenario_, i)});
@@ -317,20 +324,20 @@ class Shrinker {
   }
 
   void drop_operations() {
-    if (runs_ == Runs::fast) {
-      const auto script =
-          makes_load(scenario_) ? scripted(scenario_, look().history) : std::nullopt;
-      if (script) accept({*script});
-      reduce(script_place(scenario_));
-    } else if (!recovery_) {  // only a generated workload shows that servers make no progress
-      accept(suspect_scripts(scenario_, look()));
-      reduce_briefly(script_place(scenario_));
-    }
+    const auto script = makes_load(scenario_) ? scripted(scenario_, look().history) : std::nullopt;
+    if (script) accept({*script});
+    reduce(script_place(scenario_));
+  }
+
+  void keep_suspect_operations() {
+    if (recovery_) return;  // only a generated workload shows that servers make no progress
+    accept(suspect_scripts(scenario_, look()));
+    reduce_briefly(script_place(scenario_));
   }
 
   Json scenario_;
   const Trial& trial_;
-  const Runs runs_;
+  const bool has_few_runs_;  // to spend, because each is expensive
   const bool recovery_;
   const Care care_;
   std::uint64_t seeds_ = 0, accepted_ = 0;

@@ -5,6 +5,7 @@
 
 #include "core/base/time.hpp"
 #include "sim/scenario/parse_targets.hpp"
+#include "sim/world/subject.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -253,7 +254,7 @@ Candidates fewer_keys(const Json& scenario) {
   for (const char* part :
        {"setup", "network", "disk", "config", "down", "budget", "until", "source", "sweep"}) {
     if (!scenario.contains(part)) continue;
-    if (tests_program(scenario) && part == std::string_view("config")) continue;
+    if (subject_of(scenario).has_load_in_config && part == std::string_view("config")) continue;
     out.push_back(scenario);
     out.back().erase(part);
     if (!scenario[part].is_object()) continue;

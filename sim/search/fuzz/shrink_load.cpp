@@ -5,6 +5,7 @@
 
 #include "core/base/time.hpp"
 #include "sim/search/fuzz/shrink_edits.hpp"
+#include "sim/world/subject.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -58,14 +59,15 @@ Json with_scripted_requests(Json scenario, const std::vector<HistoryOperation>& 
 
 }  // namespace
 
-bool tests_program(const Json& scenario) { return scenario.value("protocol", "") == "maelstrom"; }
+bool tests_program(const Json& scenario) { return subject_of(scenario).has_load_in_config; }
 
 Json::json_pointer script_place(const Json& scenario) {
-  return Json::json_pointer(tests_program(scenario) ? "/config/script" : "/workload/script");
+  return Json::json_pointer(subject_of(scenario).has_load_in_config ? "/config/script"
+                                                                    : "/workload/script");
 }
 
 bool makes_load(const Json& scenario) {
-  if (tests_program(scenario)) return scenario["config"].contains("rate");
+  if (subject_of(scenario).has_load_in_config) return scenario["config"].contains("rate");
   if (!scenario.contains("workload") || scenario["workload"].empty()) return false;
   const Json& load = scenario["workload"];
   return load.contains("rate") || load.contains("think") || load.contains("operations") ||
@@ -74,7 +76,7 @@ bool makes_load(const Json& scenario) {
 
 std::optional<Json> scripted(const Json& scenario, const std::vector<HistoryOperation>& history) {
   if (!makes_load(scenario) || history.empty() || history.size() > 3000) return std::nullopt;
-  if (tests_program(scenario)) return with_scripted_requests(scenario, history);
+  if (subject_of(scenario).has_load_in_config) return with_scripted_requests(scenario, history);
   Json script = Json::array();
   for (const HistoryOperation& operation : history) {
     if (operation.reason == "never sent") continue;

@@ -6,6 +6,7 @@
 #include "core/base/time.hpp"
 #include "sim/scenario/units.hpp"
 #include "sim/search/fuzz/shrink_edits.hpp"
+#include "sim/world/subject.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -137,7 +138,7 @@ std::uint64_t count_figures(std::string_view text) {
 Candidates rounder(const Json& scenario) {
   Candidates out;
   for (const char* part : {"faults", "workload", "network", "disk", "config"}) {
-    if (tests_program(scenario) && part == std::string_view("config")) {
+    if (subject_of(scenario).has_load_in_config && part == std::string_view("config")) {
       const std::size_t lines = scenario["config"].value("script", Json::array()).size();
       for (std::size_t line = 0; line < lines; ++line)
         add_rounder(scenario, script_place(scenario) / line / "at", out);
