@@ -1,5 +1,7 @@
 """What the rules must find and what they must let pass. Every rule has at least one bad case."""
 
+from ceilings import CEILINGS
+
 HEAD = "// What it is.\n#pragma once\n"
 
 # (rule, path, text): exactly this rule is broken.
@@ -104,8 +106,19 @@ ROOMS = {"docs/architecture.md": """# Architecture
 | `property_tests` | properties | `core`, `sim`, `net/storage` |
 """, "core/c.cpp": "", "sim/base/s.cpp": "", "net/n.cpp": "", "node/harness/h.cpp": "", "node/n.cpp": "", "property_tests/p.cpp": ""}
 
+# A line for each ceiling, in their order.
+COUNTED = ["if (!plan.programs.empty()) f();", 'f(kind == "clog");', 'f(end.rule != "recovery");',
+           "f(parse_scenario(name, json.dump()));", 'f(result.error.starts_with("cannot connect"));']
+
+
+def at_ceilings(form="  {}\n", more=0, path="sim/search/a.cpp"):
+    return [{"sim/world/faults/a.cpp": '  f({.key = "clog"});\n', path: form.format(line) * (ceiling.most + more)}
+            for ceiling, line in zip(CEILINGS, COUNTED, strict=True)]
+
+
 # (rule, {path: text}): what only the whole tree shows.
 BAD_TREES = [
+    *(("ceiling", tree) for tree in at_ceilings(more=1)),
     ("foreign room", {**ROOMS, "core/raft/a.cpp": '#include "sim/world/world.hpp"\n'}),
     ("foreign room", {**ROOMS, "core/raft/a.cpp": '#include "net/transport/tcp.hpp"\n'}),
     ("foreign room", {**ROOMS, "core/raft/a_test.cpp": '#include "sim/world/world.hpp"\n'}),
@@ -130,6 +143,7 @@ BAD_TREES = [
 ]
 
 GOOD_TREES = [
+    *at_ceilings(), *at_ceilings("  // {}\n", more=1), *at_ceilings(more=1, path="sim/search/a_test.cpp"),
     {"sim/protocols/store/a.cpp": '#include "sim/protocols/raft/format.hpp"\n'},
     {**ROOMS, "sim/world/a.cpp": '#include "sim/base/a.hpp"\n#include "sim/world/faults/b.hpp"\n'},
     {**ROOMS, "node/harness/a.cpp": '#include "sim/world/a.hpp"\n#include "node/config/b.hpp"\n'},

@@ -4,6 +4,7 @@
 import itertools
 import re
 
+import ceilings
 import shared_variables
 
 FILE_RULES = []
@@ -133,6 +134,11 @@ _named("foreign_chance", _in_code(
 @tree_rule
 def shared_variable(sources):
     return shared_variables.unknown_and_stale(sources)
+
+
+@tree_rule
+def ceiling(sources):
+    return ceilings.exceeded(sources)
 
 
 # Rooms, and who may include whom: the table of docs/architecture.md says it, and is held to here.

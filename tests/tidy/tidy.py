@@ -3,6 +3,7 @@
 
   tests/tidy/tidy.py              check the tree; exit 1 if a rule is broken
   tests/tidy/tidy.py --self-test  check the rules themselves against known-bad and known-good files
+  tests/tidy/tidy.py --counts     list the code that counts towards each ceiling of ceilings.py
 
 Every exception is in ALLOWED with its reason; one that is no longer needed is an error as well.
 """
@@ -15,6 +16,7 @@ import tempfile
 
 sys.dont_write_bytecode = True
 
+import ceilings  # noqa: E402
 from compiled_files import compiled_files  # noqa: E402
 from rules import FILE_RULES, TREE_RULES, name_of  # noqa: E402
 from source import SCRIPT_NAMES, TEXT, Source  # noqa: E402
@@ -139,6 +141,9 @@ def self_test():
 def main(arguments):
     if arguments == ["--self-test"]:
         return self_test()
+    if arguments == ["--counts"]:
+        print("\n".join(ceilings.listing(read_tree(ROOT))))
+        return 0
     if arguments:
         print(__doc__.strip(), file=sys.stderr)
         return 64
