@@ -8,6 +8,7 @@
 
 #include "sim/scenario/byzantine_declaration.hpp"
 #include "sim/scenario/fault_limits.hpp"
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/scenario/suggest.hpp"
 
@@ -87,7 +88,9 @@ void apply_timing(Description& description) {
   fuzzing.latency = bound;
   fuzzing.timescale = std::max(fuzzing.timescale, bound);
   if (timing != Timing::synchronous || !fuzzing.faults) return;
-  const auto untimely = std::ranges::find_if(*fuzzing.faults, sim::is_untimely_fault);
+  const auto untimely = std::ranges::find_if(*fuzzing.faults, [](const std::string& kind) {
+    return sim::fault_traits(kind).is_untimely();
+  });
   if (untimely == fuzzing.faults->end()) return;
   throw std::invalid_argument("a synchronous network excludes the fault " +
                               sim::in_quotes(*untimely) + "; leave it out of the fuzzer's faults");

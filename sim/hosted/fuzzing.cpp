@@ -9,6 +9,7 @@
 #include "sim/hosted/declared_limits.hpp"
 #include "sim/scenario/fault_limits.hpp"
 #include "sim/scenario/fault_spec.hpp"
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/suggest.hpp"
 #include "sim/world/byzantine/declaration.hpp"
@@ -17,38 +18,41 @@
 namespace lockstep::hosted {
 namespace {
 
+using sim::FaultTraits;
 using sim::Json;
 
 // In a list of faults, this is a power of traitors and no action of its own.
 constexpr const char* forged_senders = "forge";
 
+bool gets_by_default(const Description& description, const FaultTraits& fault) {
+  const auto& byzantine = description.byzantine;
+  if (fault.family == FaultTraits::Family::byzantine) return byzantine != nullptr;
+  if ((fault.given_to & FaultTraits::users_protocols) == 0) return false;
+  // A node that is late or has crashed would be one more faulty node.
+  if (byzantine && is_synchronous(description))
+    return fault.family == FaultTraits::Family::network && !fault.is_untimely();
+  if (description.connections && fault.is_hidden_by_connections()) return false;
+  if (!byzantine) return true;
+  // So would a node that forgets its votes, or misses messages on reliable links.
+  if (fault.key == "restart") return description.durable && !byzantine->reliable_links;
+  return !byzantine->reliable_links || !fault.breaks_reliable_links();
+}
+
 std::vector<std::string> faults_of(const Description& description) {
   if (description.fuzzing.faults) return *description.fuzzing.faults;
-  std::vector<std::string> faults{"partition", "cut",       "isolate", "swizzle", "clog",
-                                  "lose",      "duplicate", "corrupt", "reorder", "delay",
-                                  "slow_link", "throttle",  "pause",   "clock",   "restart",
-                                  "crash",     "slow_disk"};
-  if (description.connections) {
-    for (const char* hidden : {"duplicate", "reorder"}) std::erase(faults, hidden);
+  std::vector<std::string> faults;
+  for (const FaultTraits& fault : sim::fault_table()) {
+    if (gets_by_default(description, fault)) faults.emplace_back(fault.key);
   }
-  if (!description.byzantine) return faults;
-  // A node that is late or has crashed would be one more faulty node.
-  if (is_synchronous(description)) faults = {"duplicate", "reorder", "delay", "slow_link"};
-  faults.insert(faults.end(), {"traitor", "twins", forged_senders});
-  // A node that forgets its votes, or misses messages on reliable links, would be one more faulty
-  // node.
-  const bool reliable = description.byzantine->reliable_links;
-  if (!description.durable || reliable) std::erase(faults, "restart");
-  if (reliable) {
-    for (const char* lossy : {"partition", "cut", "isolate", "swizzle", "lose", "corrupt"})
-      std::erase(faults, lossy);
-  }
+  if (description.byzantine) faults.emplace_back(forged_senders);
   return faults;
 }
 
 bool allows(const Description& description, std::string_view fault) {
-  const auto faults = faults_of(description);
-  return std::find(faults.begin(), faults.end(), fault) != faults.end();
+  if (const auto& listed = description.fuzzing.faults)
+    return std::ranges::count(*listed, fault) > 0;
+  if (fault == forged_senders) return description.byzantine != nullptr;
+  return gets_by_default(description, sim::fault_traits(fault));
 }
 
 const Description& description_in(const sim::Sketch& sketch) {
@@ -95,13 +99,12 @@ void draw_settings(sim::Sketch& sketch) {
   network["ordering"] = "fifo";
 }
 
-// The fuzzer ends the fault phase of any protocol with these actions.
 void remove_forbidden_faults(Json& scenario, const Description& description) {
   if (!allows(description, "restart")) scenario.erase("down");
   auto& faults = scenario["faults"].get_ref<Json::array_t&>();
-  for (const char* action : {"crash", "restart", "pause", "isolate", "cut"}) {
-    if (!allows(description, action))
-      std::erase_if(faults, [&](const Json& fault) { return fault.contains(action); });
+  for (const FaultTraits& action : sim::fault_table()) {
+    if (action.in_endings && !allows(description, action.key))
+      std::erase_if(faults, [&](const Json& fault) { return fault.contains(action.key); });
   }
 }
 
@@ -233,40 +236,20 @@ sim::FaultKind fault_kind(const std::string& name, const Description& descriptio
   if (name == "crash" && !description.durable) return sim::crash_without_disk();
   sim::FaultKind kind = sim::usual({name}).front();
   // Nothing says which records of a user's protocol other nodes have.
-  kind.spoils = kind.spoils || name == "lose_tail";
+  kind.spoils = kind.spoils || sim::fault_traits(name).family == FaultTraits::Family::damage;
   return kind;
 }
 
-// Each of the simulator's coverage conditions, with the fault that leads to it.
-constexpr std::pair<std::string_view, std::string_view> causes[] = {
-    {"message_lost", "lose"},
-    {"message_duplicated", "duplicate"},
-    {"message_corrupted", "corrupt"},
-    {"message_clogged", "clog"},
-    {"message_late", "delay"},
-    {"throttled", "throttle"},
-    {"partitioned", "partition"},
-    {"paused", "pause"},
-    {"crashed", "crash"},
-    {"restarted", "restart"},
-    {"crashed_in_recovery", "restart"},
-    {"clock_jumped", "clock"},
-    {"clock_drifted", "clock"},
-    {"kept_silent", "traitor"},
-    {"lied", "traitor"},
-    {"equivocated", "traitor"},
-    {"replayed", "traitor"},
-    {"twins", "twins"},
-    {"records_lost", "crash"},
-    {"wiped", "wipe"},
-    {"torn_tail", "restart"},
-    {"start_refused", "flip"},
-    {"bit_flipped", "flip"},
-    {"misdirected", "misdirect"},
-    {"sync_failed", "fail_sync"},
-    {"disk_stalled", "stall_disk"},
-    {"disk_full", "full_disk"},
-    {"tail_lost", "lose_tail"}};
+// Whether some faults lead to the coverage condition, but the protocol gets none of them.
+bool lacks_causes(const Description& description, std::string_view condition) {
+  bool has_cause = false;
+  for (const FaultTraits& fault : sim::fault_table()) {
+    if (!fault.causes(condition)) continue;
+    if (allows(description, fault.key)) return false;
+    has_cause = true;
+  }
+  return has_cause;
+}
 
 void check_ranges(const Fuzzing& fuzzing) {
   if (fuzzing.min_nodes < 1 || fuzzing.min_nodes > fuzzing.max_nodes || fuzzing.max_nodes > 1000)
@@ -381,10 +364,12 @@ sim::Attacks attacks_of(const Description& description) {
       attacks.survives.push_back(fault_kind(name, description));
   }
   if (!allows(description, "heal")) attacks.survives.push_back(fault_kind("heal", description));
-  const auto possible =
-      sim::with_those_of_the_world({}, description.durable || description.folders);
-  for (const auto& [witness, fault] : causes) {
-    if (!allows(description, fault) && std::count(possible.begin(), possible.end(), witness) > 0)
+  // The attacks refer to these names.
+  static const auto with_disk = sim::with_those_of_the_world({}, true),
+                    without_disk = sim::with_those_of_the_world({}, false);
+  for (const std::string& witness :
+       description.durable || description.folders ? with_disk : without_disk) {
+    if (lacks_causes(description, witness))
       attacks.unreachable.push_back({witness, "the protocol does not list the fault"});
   }
   for (const auto& [witness, limited] : {std::pair{"clock_jumped", fuzzing.max_jump == Duration(0)},

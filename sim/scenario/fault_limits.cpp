@@ -79,12 +79,6 @@ bool FaultLimits::bounds_time() const {
          max_delay;
 }
 
-bool is_untimely_fault(std::string_view kind) {
-  constexpr std::string_view kinds[] = {"partition", "cut",     "isolate",  "swizzle", "clog",
-                                        "lose",      "corrupt", "throttle", "pause"};
-  return std::ranges::count(kinds, kind) > 0;
-}
-
 FaultLimits::Nodes nodes_that_start_late(const Scenario& scenario) {
   FaultLimits::Nodes late;
   for (const NodeId node : scenario.down) late.insert(node.value() - 1);

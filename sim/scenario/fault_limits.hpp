@@ -38,9 +38,6 @@ struct FaultLimits {
   [[nodiscard]] bool bounds_time() const;
 };
 
-// Whether this kind of fault loses messages, or keeps them waiting for as long as it lasts.
-[[nodiscard]] bool is_untimely_fault(std::string_view kind);
-
 // The nodes of `down`, except those that a fault restarts at 0 s.
 [[nodiscard]] FaultLimits::Nodes nodes_that_start_late(const Scenario& scenario);
 // Whether `twins`, `rounds` or `adversary` makes a node Byzantine that must never fail.

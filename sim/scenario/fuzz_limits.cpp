@@ -1,5 +1,8 @@
 #include "sim/scenario/fuzz_limits.hpp"
 
+#include <algorithm>
+
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/scenario/program_files.hpp"
@@ -50,11 +53,14 @@ bool runs_maelstrom(const ProtocolFormat& format) {
 }
 
 std::vector<std::string> faults_of_programs(const ProtocolFormat& format) {
-  if (runs_maelstrom(format))
-    return {"partition", "lose", "delay", "pause", "clock", "crash", "duplicate", "reorder"};
-  if (!runs_programs(format)) return {};
-  return {"partition", "lose", "delay",     "pause",      "clock",     "kill",
-          "crash",     "torn", "slow_disk", "stall_disk", "full_disk", "fail_sync"};
+  if (runs_programs(format)) return default_faults(FaultTraits::servers);
+  if (!runs_maelstrom(format)) return {};
+  // Messages list the kinds that servers have too in the same order for both.
+  std::vector<std::string> kinds = default_faults(FaultTraits::maelstrom);
+  std::ranges::stable_partition(kinds, [](const std::string& kind) {
+    return (fault_traits(kind).given_to & FaultTraits::servers) != 0;
+  });
+  return kinds;
 }
 
 FuzzLimits read_fuzz_limits(Reader fuzz, const ProtocolFormat& format, std::uint32_t nodes,

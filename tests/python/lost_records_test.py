@@ -69,6 +69,24 @@ class LostRecords(Project):
         self.protocol(COUNTER % ', faults=["lose_tail", "restart"]')
         self.assertIn("keeps records", self.lockstep("fuzz", "p.py", "--seeds", "1..100", "--stop-at", "1", code=1))
 
+    def test_flip_last_alone_makes_its_coverage_conditions_reachable(self) -> None:
+        self.protocol("""
+            class Node(Machine):
+                fuzzing = Fuzzing(faults=["flip_last", "restart"])
+
+                @on_record
+                def record(self, record: Ping):
+                    pass
+
+            @invariant
+            def is_silent(cluster):
+                return not cluster.notices(Ping)
+            """)
+        printed = self.lockstep("fuzz", "p.py", "--seeds", "1..20", "--verbose")
+        unreachable = [line for line in printed.splitlines() if "does not list the fault" in line]
+        self.assertTrue(any("misdirected" in line for line in unreachable), printed)
+        self.assertFalse(any("bit_flipped" in line or "start_refused" in line for line in unreachable), printed)
+
     def test_a_request_with_the_name_of_the_fault_keeps_its_meaning(self) -> None:
         self.protocol(REQUEST)
         printed = self.simulate("--json", code=1, faults=[{"at": "100 ms", "lose_tail": "n1"}])

@@ -11,6 +11,7 @@
 #include "sim/hosted/programs/network/hosts.hpp"
 #include "sim/hosted/programs/placeholders.hpp"
 #include "sim/scenario/extends.hpp"
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/program_files.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/world/fabric/fabric.hpp"
@@ -291,12 +292,13 @@ void refuse_unsupported(Reader& top, const Scenario& scenario) {
   if (!scenario.network.checksum)
     refuse(top.object("network").need("checksum"), "whose TCP and UDP have checksums");
   for (const Value& fault : one_or_many(top.take("faults"))) {
-    for (const char* key : {"traitor", "twins"}) {
-      if (const auto value = fault.object().take(key)) refuse(*value, "whose messages are opaque");
-    }
-    for (const char* key : {"flip", "misdirect", "flip_last", "lose_tail"}) {
-      if (const auto value = fault.object().take(key))
-        refuse(*value, "whose disks keep data intact");
+    for (const FaultTraits& kind : fault_table()) {
+      const char* const why =
+          kind.family == FaultTraits::Family::byzantine ? "whose messages are opaque"
+          : kind.family == FaultTraits::Family::damage  ? "whose disks keep data intact"
+                                                        : nullptr;
+      if (why == nullptr) continue;
+      if (const auto value = fault.object().take(std::string(kind.key))) refuse(*value, why);
     }
   }
 }

@@ -14,6 +14,8 @@
 #include "sim/hosted/fuzzing.hpp"
 #include "sim/program/fuzz/generation.hpp"
 #include "sim/program/fuzz/subject.hpp"
+#include "sim/scenario/fault_spec.hpp"
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/world/idle_remarks.hpp"
@@ -143,8 +145,20 @@ Json limits_of(const CampaignPlan& plan) {
   return limits;
 }
 
+// The kinds of fault that take a node down. The first one is the one to suggest.
+std::vector<std::string_view> faults_that_crash() {
+  std::vector<std::string_view> kinds{"crash"};
+  for (const FaultTraits& row : fault_table()) {
+    const FaultSpec* const spec = find_fault_spec(row.key);
+    if (row.family == FaultTraits::Family::crash ||
+        (spec != nullptr && includes(spec->aftermath.undone_by, Remedy::restart)))
+      kinds.push_back(row.key);
+  }
+  return kinds;
+}
+
 void warn_of_unused_limits(const CampaignPlan& plan, Remarks& remarks) {
-  static const std::vector<std::string_view> crashes{"crash", "kill", "torn", "wipe", "fail_sync"};
+  static const std::vector<std::string_view> crashes = faults_that_crash();
   static const std::pair<const char*, std::vector<std::string_view>> limited_faults[] = {
       {"max_drift", {"clock"}},      {"max_jump", {"clock"}}, {"max_skew", {"clock"}},
       {"max_pause", {"pause"}},      {"max_down", crashes},   {"max_crashed", crashes},

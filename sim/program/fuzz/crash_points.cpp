@@ -10,6 +10,7 @@
 #include "core/base/random.hpp"
 #include "core/text/to_text.hpp"
 #include "sim/program/fuzz/generation.hpp"
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/units.hpp"
 
 namespace lockstep::sim {
@@ -53,8 +54,9 @@ void plan_crash_points(CampaignPlan& plan, Json calm,
   const FaultModel model(fault_model_of(plan).protocol(), plan.written);
   const FuzzLimits& limits = model.written();
   CrashPoints all{std::move(calm), limits.from.value_or(Duration()), start_up, first_write, {}, {}};
-  for (const char* kind : {"kill", "crash", "torn"}) {
-    if (model.allows(kind)) all.kinds.emplace_back(kind);
+  for (const FaultTraits& kind : fault_table()) {
+    if (kind.family == FaultTraits::Family::crash && model.allows(kind.key))
+      all.kinds.emplace_back(kind.key);
   }
   for (const auto& [node, instants] : times) {
     std::uint64_t number = 0;

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "sim/program/fuzz/generation.hpp"
-#include "sim/program/run/idle_faults.hpp"
+#include "sim/scenario/fault_traits.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -12,14 +12,15 @@ constexpr const char* sign_of_cut = "message_cut";
 
 bool had_effect(const std::string& kind, const Json& coverage, bool of_programs) {
   const Json& seen = coverage.at("witnesses");
-  if (const char* const sign = sign_of_effect(kind)) return seen.contains(sign);
+  const FaultTraits& traits = fault_traits(kind);
+  if (!traits.sign.empty()) return seen.contains(traits.sign);
   // Unlike the connections of a library, the links of a program lose what crosses a cut.
-  if (kind == "partition" && of_programs) return seen.contains(sign_of_cut);
+  if (traits.is_cut && of_programs) return seen.contains(sign_of_cut);
   if (kind == "traitor" && seen.contains("lied")) return true;  // in rounds, where nothing strikes
   const Json& struck = coverage.at("struck");
   return std::any_of(struck.begin(), struck.end(), [&](const Json& one) {
-    const Json& action = one.at("kind");
-    return action == kind || (of_programs && kind == "torn" && action == "crash");
+    const auto& action = one.at("kind").get_ref<const std::string&>();
+    return action == kind || (of_programs && action == traits.variant_of);
   });
 }
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/scenario/exploration.hpp"
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/scenario/traitor_count.hpp"
@@ -18,53 +19,23 @@
 namespace lockstep::sim {
 namespace {
 
-struct SignOfEffect {
-  std::string_view kind;
-  const char* condition;
-  const char* otherwise;  // why the fault had no effect; null if a single run cannot tell
-};
-
-constexpr const char* without_messages = "it met no message";
-constexpr const char* without_writes = "it met no write";
-constexpr SignOfEffect signs_of_faults[] = {
-    {"lose", "message_lost", "it lost no message"},
-    {"duplicate", "message_duplicated", "it copied no message"},
-    {"delay", "message_late", "it delayed no message"},
-    {"corrupt", "message_corrupted", "it damaged no message"},
-    {"clog", "message_clogged", without_messages},
-    {"fail_sync", "sync_failed", without_writes},
-    {"flip", "bit_flipped", "the disk had no record"},
-    {"flip_last", "bit_flipped", "the disk had no record whose damage would show"},
-    {"lose_tail", "tail_lost", "the disk had no last record that could be lost"},
-    {"misdirect", "misdirected", without_writes},
-    {"stall_disk", "disk_stalled", without_writes},
-    {"full_disk", "disk_full", nullptr},  // a node that learns of it may stop writing
-    {"crash", "crashed", "it met no running node"},
-    {"pause", "paused", "it met no running node"},
-    {"twins", "twins", "it started no second copy"}};
-
-const SignOfEffect* find_sign(std::string_view kind) {
-  const auto* const sign = std::ranges::find(signs_of_faults, kind, &SignOfEffect::kind);
-  return sign == std::end(signs_of_faults) ? nullptr : sign;
-}
-
 bool was_seen(const Outcome& outcome, std::string_view condition) {
   return std::ranges::count(outcome.witnesses, condition) > 0;
 }
 
-// Why the faults of this kind changed nothing although they struck. Null if they may have.
-const char* why_void(const Scenario& scenario, const Outcome& outcome, const std::string& kind) {
-  if (!outcome.messages) return nullptr;  // real nodes do not show every effect
-  if (const SignOfEffect* const sign = find_sign(kind))
-    return was_seen(outcome, sign->condition) ? nullptr : sign->otherwise;
+// Why the faults of this kind changed nothing although they struck. Empty if they may have.
+std::string_view why_void(const Scenario& scenario, const Outcome& outcome,
+                          const std::string& kind) {
+  if (!outcome.messages) return {};  // real nodes do not show every effect
+  const FaultTraits& traits = fault_traits(kind);
+  if (!traits.sign.empty()) return was_seen(outcome, traits.sign) ? "" : traits.why_idle;
   if (kind == "slow_disk" && !scenario.format->has_records) return "the protocol stores nothing";
   if (kind == "clock" && !was_seen(outcome, "clock_jumped") && !was_seen(outcome, "clock_drifted"))
     return "it changed no clock";
   // A cut also resets idle connections.
-  const bool cuts = kind == "partition" || kind == "isolate" || kind == "cut";
-  if (cuts && outcome.messages->lost.cut == 0 && !scenario.network.connections)
-    return without_messages;
-  return nullptr;
+  if (traits.is_cut && outcome.messages->lost.cut == 0 && !scenario.network.connections)
+    return "it met no message";
+  return {};
 }
 
 struct ListedFaults {
@@ -85,7 +56,7 @@ std::map<std::string, ListedFaults> faults_by_kind(const Scenario& scenario) {
                                 std::holds_alternative<Pause>(fault.action) ||
                                 std::holds_alternative<Tell>(fault.action);
   }
-  for (const char* repair : {"heal", "restart", "resume"}) kinds.erase(repair);
+  std::erase_if(kinds, [](const auto& kind) { return fault_traits(kind.first).is_remedy(); });
   return kinds;
 }
 
@@ -131,11 +102,6 @@ void note_idle_traitors(const Scenario& scenario, Outcome& outcome) {
 
 }  // namespace
 
-const char* sign_of_effect(std::string_view kind) {
-  const SignOfEffect* const sign = find_sign(kind);
-  return sign == nullptr ? nullptr : sign->condition;
-}
-
 void note_idle_faults(const Scenario& scenario, Outcome& outcome) {
   if (!outcome.violations.empty()) return;  // the run may have ended before its faults
   if (scenario.exploration && scenario.exploration->schedule) return;
@@ -143,16 +109,16 @@ void note_idle_faults(const Scenario& scenario, Outcome& outcome) {
     // A node that is down meets a lasting fault only if it is restarted.
     const bool needs_running_node = listed.needs_running_node || !was_seen(outcome, "restarted");
     const std::uint64_t hits = hits_of(outcome, kind, needs_running_node && kind != "wipe");
-    const char* const cause = hits == 0 ? nullptr : why_void(scenario, outcome, kind);
+    const std::string_view cause = hits == 0 ? "" : why_void(scenario, outcome, kind);
     const std::size_t count = listed.places.size();
-    if (hits >= count && cause == nullptr) continue;
-    const bool is_partly = hits > 0 && cause == nullptr;
+    if (hits >= count && cause.empty()) continue;
+    const bool is_partly = hits > 0 && cause.empty();
     outcome.remarks.add(
         idle_fault,
         fmt::format("{}{} ({}) had no effect{}; check the times, targets and limits",
                     is_partly ? fmt::format("at least {} of ", count - hits) : "",
                     fmt::join(listed.places, ", "), kind,
-                    cause == nullptr ? "" : std::string(", because ") + cause),
+                    cause.empty() ? "" : fmt::format(", because {}", cause)),
         kind);
   }
   if (outcome.messages) note_idle_traitors(scenario, outcome);

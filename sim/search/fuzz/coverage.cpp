@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/world/random_faults/kinds.hpp"
 #include "sim/world/registry.hpp"
 
@@ -25,10 +26,7 @@ const Attacks& attacks_on(std::string_view protocol) {
 }
 
 // A repair hits no node that has a role.
-bool has_victim(const FaultKind& kind) {
-  const std::string_view name = kind.name;
-  return name != "heal" && name != "restart";
-}
+bool has_victim(const FaultKind& kind) { return !fault_traits(kind.name).is_remedy(); }
 
 bool cannot_be_reached(std::string_view protocol, const std::string& witness) {
   const auto& list = attacks_on(protocol).unreachable;
@@ -115,7 +113,7 @@ std::string Coverage::table() const {
   for (const FaultKind& kind : attacks_on(protocol_).survives) kinds.emplace_back(kind.name);
   for (const auto& [met, times] : met_) {
     const std::string& kind = std::get<0>(met);
-    if (has_attacks || kind == "heal" || kind == "restart" || kind == "resume") continue;
+    if (has_attacks || fault_traits(kind).is_remedy()) continue;
     if (kinds.empty() || kinds.back() != kind) kinds.push_back(kind);
   }
   const auto columns = roles();

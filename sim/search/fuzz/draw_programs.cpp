@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/search/fuzz/fault_model.hpp"
 #include "sim/world/random_faults/dice.hpp"
@@ -14,18 +15,6 @@
 
 namespace lockstep::sim {
 namespace {
-
-struct ProgramFaultKind {
-  std::string_view name;
-  std::uint32_t weight;
-  bool hits_several;
-};
-constexpr ProgramFaultKind program_fault_kinds[] = {
-    {"crash", 4, true},     {"partition", 4, false}, {"stall_disk", 3, true},
-    {"pause", 3, false},    {"kill", 2, true},       {"torn", 2, true},
-    {"slow_disk", 1, true}, {"clock", 1, false},     {"full_disk", 1, false},
-    {"lose", 1, false},     {"delay", 1, false},     {"duplicate", 1, false},
-    {"reorder", 1, false},  {"fail_sync", 2, false}};
 
 // Each restart costs a program's start-up, and a failure with many faults is slow to shrink.
 constexpr std::uint32_t most_program_faults = 8;
@@ -100,8 +89,8 @@ class ProgramFaults {
     for (std::uint32_t count = 0; count < most_program_faults; ++count) {
       const Kind& kind = *(count == 0 ? kinds_.front() : dice_.pick(kinds_));
       // The end of the run ends every fault, but does not carry out a sequel.
-      const bool may_overrun = window_.until == window_.end_of_round && kind.name != "clock" &&
-                               kind.name != "full_disk" && kind.name != "fail_sync";
+      const bool may_overrun = window_.until == window_.end_of_round && kind.key != "clock" &&
+                               kind.key != "full_disk" && kind.key != "fail_sync";
       const Duration left = window_.until - now - (may_overrun ? Duration(0) : wait + margin);
       if (left < span / 20) break;
       const Duration lasts = draw_length(left), slack = left - lasts;
@@ -117,7 +106,7 @@ class ProgramFaults {
   }
 
  private:
-  using Kind = ProgramFaultKind;
+  using Kind = FaultTraits;
 
   [[nodiscard]] static bool lists(const std::vector<std::string>& list, std::string_view name) {
     return std::find(list.begin(), list.end(), name) != list.end();
@@ -125,10 +114,16 @@ class ProgramFaults {
 
   // The seed itself chooses the first kind, so that even a short campaign tries every kind.
   void choose_kinds(std::uint64_t seed) {
-    std::vector<const Kind*> turns;
-    for (std::uint32_t round = 0; round < program_fault_kinds[0].weight; ++round) {
-      for (const Kind& kind : program_fault_kinds) {
-        if (kind.weight > round && lists(limits_.faults, kind.name)) turns.push_back(&kind);
+    std::vector<const Kind*> allowed, turns;
+    std::uint32_t rounds = 0;
+    for (const Kind& kind : fault_table()) {
+      if (lists(limits_.faults, kind.key)) allowed.push_back(&kind);
+      rounds = std::max(rounds, kind.in_programs.weight);
+    }
+    std::ranges::sort(allowed, {}, [](const Kind* kind) { return kind->in_programs.turn; });
+    for (std::uint32_t round = 0; round < rounds; ++round) {
+      for (const Kind* kind : allowed) {
+        if (kind->in_programs.weight > round) turns.push_back(kind);
       }
     }
     kinds_.push_back(turns[(seed - 1) % turns.size()]);
@@ -177,9 +172,9 @@ class ProgramFaults {
   // A trigger waits for at most `wait`. Returns the victims as the action must name them.
   Json draw_time(Json victims, Duration start, Duration wait, const Kind& kind, Json& fault) {
     enum Aim : std::uint8_t { instant, sync, reply, crash_point };
-    const bool on_disk = kind.hits_several;
+    const bool on_disk = kind.in_programs.hits_several;
     const bool can_wait = subject_of(*scenario_.format).shows_system_calls;
-    const bool ends_processes = kind.name == "kill" || kind.name == "crash" || kind.name == "torn";
+    const bool ends_processes = kind.family == Kind::Family::crash;
     const auto aim = static_cast<Aim>(
         dice_.weighted({on_disk ? 2U : 4U, on_disk ? 2U : 1U, has_clients() ? 2U : 0U,
                         ends_processes && can_wait ? 2U : 0U}));
@@ -235,13 +230,13 @@ class ProgramFaults {
   }
 
   void add(const Kind& kind, Duration start, Duration wait, Duration lasts, Json& faults) {
-    const std::string name(kind.name);
+    const std::string name(kind.key);
     Json fault = Json::object(), sequel;
-    const Json victims = draw_victims(kind.hits_several);
+    const Json victims = draw_victims(kind.in_programs.hits_several);
     const Json who = draw_time(victims, start, wait, kind, fault);
     if (name == "partition") {
       draw_cut(who, fault);
-    } else if (name == "lose" || name == "delay" || name == "duplicate" || name == "reorder") {
+    } else if (kind.targets == Kind::Targets::optional_ends) {
       if (name != "delay") fault[name]["ratio"] = dice_.pick({"1/20", "1/5", "1/2"});
       if (name == "delay" || name == "reorder")
         fault[name]["by"] = dice_.span(milliseconds(10), seconds(1));

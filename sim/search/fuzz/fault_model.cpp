@@ -8,6 +8,7 @@
 
 #include "sim/scenario/byzantine_declaration.hpp"
 #include "sim/scenario/fault_bound.hpp"
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/search/fuzz/declared_limits.hpp"
@@ -24,16 +25,7 @@ constexpr std::pair<const char*, const char*> network_noise[] = {{"loss", "lose"
                                                                  {"reorder", "reorder"},
                                                                  {"reorder_by", "reorder"}};
 
-bool is_named_in(std::initializer_list<std::string_view> names, std::string_view name) {
-  return std::ranges::count(names, name) > 0;
-}
-bool ends_faults(std::string_view action) {
-  return is_named_in({"heal", "restart", "resume"}, action);
-}
-bool hits_links(std::string_view action) {
-  return is_named_in(
-      {"cut", "clog", "slow_link", "lose", "duplicate", "corrupt", "reorder", "delay"}, action);
-}
+bool ends_faults(std::string_view action) { return fault_traits(action).is_remedy(); }
 bool follows_previous_fault(const Json& fault) {
   return fault.contains("after") && !fault.contains("when");
 }
@@ -132,8 +124,8 @@ bool FaultModel::has_window() const {
 
 std::string FaultModel::action_of(const Json& fault) const {
   for (const auto& [key, value] : fault.items()) {
-    if (ends_faults(key) || is_named_in({"change_members", "vitals"}, key)) break;
     const FaultSpec* const spec = find_fault_spec(key);
+    if (spec != nullptr && !fault_traits(key).disturbs()) break;
     const bool may_be_request = spec == nullptr ? key == "fire" : spec->yields_to_request;
     if (may_be_request && std::ranges::count(declared_.format.verbs, key) > 0) continue;
     if (spec != nullptr || key == "fire" || (key == "kill" && !declared_.attacks)) return key;
@@ -147,7 +139,7 @@ std::string FaultModel::kind_of(const Json& fault, const std::string& action) co
     const bool is_slow_write = action == "stall_disk" && fault.contains("for") && !allows(action);
     return is_slow_write && allows("slow_disk") ? "slow_disk" : action;
   }
-  if (action == "isolate" || action == "cut") return "partition";
+  if (fault_traits(action).is_cut) return "partition";
   return fault[action].contains("torn") ? "torn" : action;
 }
 
@@ -172,7 +164,8 @@ bool FaultModel::is_in_window(const Json& fault, const std::string& action, Stri
   if (!written_.until && !written_.longest) return true;
   if (fault[action].contains("again")) return false;
   // A crash of a node that must not restart cannot end, so only its start counts.
-  const bool is_instant = is_named_in({"fire", "flip", "misdirect"}, action) ||
+  const FaultSpec* const spec = find_fault_spec(action);
+  const bool is_instant = action == "fire" || (spec != nullptr && spec->lasts == Lasts::no) ||
                           (action == "clock" && !fault[action].contains("drift")) ||
                           (action == "crash" && !allows("restart"));
   return written_duration(fault, "for", is_instant ? Duration(0) : longest_duration) <=
@@ -196,7 +189,7 @@ bool FaultModel::are_targets(const Json& who, const Json& fault) const {
 bool FaultModel::hits_only_targets(const Json& fault, const std::string& action) const {
   if (!has_targets()) return true;
   const Json& value = fault[action];
-  if (action == "partition") {
+  if (fault_traits(action).targets == FaultTraits::Targets::groups) {
     return std::count_if(value.begin(), value.end(),
                          [&](const Json& group) { return !are_targets(group, fault); }) <= 1;
   }
@@ -267,7 +260,6 @@ std::set<std::string> FaultModel::excesses(const Json& scenario) const {
   return found;
 }
 
-// The generators choose traitors and damaged disks within a bound, so these keep their nodes.
 void FaultModel::fit_to_scope(Json& fault, Strikes strikes) const {
   const std::string action = action_of(fault);
   if (action.empty()) return;
@@ -275,15 +267,14 @@ void FaultModel::fit_to_scope(Json& fault, Strikes strikes) const {
   if (fault.contains("for") && left >= milliseconds(1) &&
       written_duration(fault, "for", longest_duration) > left)
     fault["for"] = to_text(left);
-  if (hits_only_targets(fault, action) ||
-      is_named_in({"traitor", "twins", "wipe", "flip", "misdirect", "flip_last"}, action))
-    return;
+  const FaultTraits& traits = fault_traits(action);
+  if (hits_only_targets(fault, action) || traits.keeps_victims) return;
   Dice dice(static_cast<std::uint64_t>(strikes.first.ns()));
   const std::string& target = dice.pick(written_.targets);
   Json& value = fault[action];
-  if (action == "partition") {
+  if (traits.targets == FaultTraits::Targets::groups) {
     value = Json::array({Json::array({target}), Json::array({"rest"})});
-  } else if (!hits_links(action)) {
+  } else if (!traits.has_ends()) {
     (value.is_object() ? value["who"] : value) = target;
   } else if (value.is_object()) {
     const bool sends = dice.one_in(2);

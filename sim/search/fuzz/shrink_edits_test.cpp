@@ -127,6 +127,15 @@ TEST_CASE("faults that are one: both ways of a cut, those hit at once, what ends
              R"([{"at": "1 s", "pause": "n1", "for": "1 s"}])"));
 }
 
+TEST_CASE("a restart ends the faults that damage the last records") {
+  CHECK(join(R"([{"at": "1 s", "flip_last": "n1"}, {"at": "2 s", "lose_tail": "n2"},
+                 {"at": "4 s", "restart": "all"}])",
+             R"([{"at": "1 s", "flip_last": "n1", "for": "3 s"},
+                 {"at": "2 s", "lose_tail": "n2", "for": "2 s"}])"));
+  CHECK(join(R"([{"at": "1 s", "lose_tail": "n1"}, {"at": "1 s", "lose_tail": "n2"}])",
+             R"([{"at": "1 s", "lose_tail": ["n1", "n2"]}])"));
+}
+
 TEST_CASE("faults that are several stay several") {
   for (const char* faults :
        {R"([{"at": "1 s", "cut": {"from": "n1", "to": "n2"}},

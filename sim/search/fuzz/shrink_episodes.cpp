@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/check/first_contents.hpp"
+#include "sim/scenario/fault_traits.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -234,8 +235,10 @@ Candidates milder_faults(const Json& scenario) {
     const Json::json_pointer place = Json::json_pointer("/faults") / i;
     if (fault.contains(Json::json_pointer("/crash/torn")))
       out.emplace_back(scenario)[place / "crash"] = fault["crash"]["who"];
-    for (const char* action : {"crash", "kill", "pause", "stall_disk", "slow_disk"}) {
-      if (fault.contains(action)) add_fewer_victims(scenario, place / action, out);
+    for (const auto& [action, value] : fault.items()) {
+      const FaultTraits& traits = fault_traits(action);
+      if (traits.disturbs() && traits.family != FaultTraits::Family::network)
+        add_fewer_victims(scenario, place / action, out);
     }
   }
   return out;

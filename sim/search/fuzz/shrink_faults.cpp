@@ -3,6 +3,7 @@
 #include <string>
 
 #include "core/base/time.hpp"
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/search/fuzz/shrink_edits.hpp"
 
@@ -109,7 +110,7 @@ void without_options(const Json& fault, const std::string& action, Candidates& o
   if (!fault[action].is_object()) return;
   out.push_back(fault);
   unwrap(out.back(), action);
-  const bool needs_ends = action == "cut" || action == "clog" || action == "slow_link";
+  const bool needs_ends = fault_traits(action).targets == FaultTraits::Targets::ends;
   for (const auto& [key, value] : fault[action].items()) {
     const auto needed = {"who", "ratio", "by", "bandwidth", "latency", "does", "timer"};
     if (std::find(needed.begin(), needed.end(), key) != needed.end()) continue;
@@ -157,7 +158,7 @@ void plainer_action(const Json& fault, std::uint32_t nodes, Candidates& out) {
   const Json& value = fault[action];
   without_options(fault, action, out);
   if (action == "traitor") plainer_treason(fault, nodes, out);
-  if (action == "partition") {
+  if (fault_traits(action).targets == FaultTraits::Targets::groups) {
     if (value.size() > 2) fewer_targets(fault, place, out);
     for (std::size_t g = 0; g < value.size(); ++g) {
       if (value[g].size() > 1) fewer_targets(fault, place / g, out);
@@ -167,7 +168,7 @@ void plainer_action(const Json& fault, std::uint32_t nodes, Candidates& out) {
     for (const char* key : {"who", "from", "to", "second"}) {
       if (value.contains(key)) plainer_targets(fault, place / key, nodes, out);
     }
-  } else if (action != "heal" && action != "restart" && action != "resume") {
+  } else if (!fault_traits(action).is_remedy()) {
     plainer_targets(fault, place, nodes, out);
   }
 }

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "core/base/time.hpp"
+#include "sim/scenario/fault_spec.hpp"
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/search/fuzz/shrink_edits.hpp"
 
 namespace lockstep::sim {
@@ -18,27 +20,33 @@ std::optional<Duration> strikes_for_good_at(const Json& fault) {
   return parse_duration(fault["at"].get<std::string>());
 }
 
-bool undoes(const Json& remedy, const Json& fault) {
-  const auto is_one = [&](std::initializer_list<const char*> keys) {
-    return std::any_of(keys.begin(), keys.end(), [&](const char* k) { return fault.contains(k); });
-  };
-  if (remedy.contains("restart")) return is_one({"crash", "wipe", "fail_sync"});
-  if (remedy.contains("resume")) return is_one({"pause"});
-  return is_one({"partition", "cut", "isolate", "clog", "lose", "duplicate", "corrupt", "reorder",
-                 "delay", "slow_link", "throttle", "slow_disk", "stall_disk", "full_disk",
-                 "slow_processor"});
+// The key of the fault's action. Empty for a request.
+std::string_view kind_in(const Json& fault) {
+  for (const auto& [key, value] : fault.items()) {
+    if (const FaultSpec* const spec = find_fault_spec(key)) return spec->key;
+  }
+  return {};
+}
+
+// Whether the end of the fault's "for" does what the remedy does.
+bool undoes(std::string_view remedy, const Json& fault) {
+  const FaultSpec* const spec = find_fault_spec(kind_in(fault));
+  if (spec == nullptr) return false;
+  const Remedy remedies = spec->aftermath.undone_by;
+  return remedy == key_of(remedies == Remedy::heal_and_restart ? Remedy::restart : remedies);
 }
 
 // Without what undoes faults; those before it last until then.
 void ends_as_for(const Json& scenario, std::size_t index, Candidates& out) {
   const Json& remedy = scenario["faults"][index];
-  if (!remedy.contains("heal") && !remedy.contains("restart") && !remedy.contains("resume")) return;
+  const std::string_view kind = kind_in(remedy);
+  if (!fault_traits(kind).is_remedy()) return;
   const auto end = strikes_for_good_at(remedy);
   if (!end) return;
   Json joined = scenario;
   for (Json& fault : joined["faults"]) {
     const auto at = strikes_for_good_at(fault);
-    if (at && *at < *end && undoes(remedy, fault)) fault["for"] = to_text(*end - *at);
+    if (at && *at < *end && undoes(kind, fault)) fault["for"] = to_text(*end - *at);
   }
   joined["faults"].erase(index);
   out.push_back(std::move(joined));
@@ -75,19 +83,25 @@ std::optional<Json> isolated_both_ways(const Json& one, const Json& other) {
   return joined;
 }
 
-// All whom the one and the other hit at the same instant.
-std::optional<Json> hit_together(const Json& one, const Json& other) {
-  for (const char* action :
-       {"crash", "wipe", "pause", "restart", "resume", "isolate", "swizzle", "flip", "misdirect",
-        "fail_sync", "stall_disk", "full_disk", "campaign", "start_election"}) {
-    if (!same_but(one, other, action)) continue;
-    if (one[action].is_object() || other[action].is_object()) return std::nullopt;
-    Json joined = one;
-    joined[action] = as_list(one[action]);
-    for (const Json& target : as_list(other[action])) joined[action].push_back(target);
-    return joined;
+// The action, if it hits each of its targets on its own. Otherwise an empty string.
+std::string action_with_list(const Json& fault) {
+  for (const char* request : {"campaign", "start_election"}) {
+    if (fault.contains(request)) return request;
   }
-  return std::nullopt;
+  const FaultTraits& traits = fault_traits(kind_in(fault));
+  const bool has_list = traits.targets == FaultTraits::Targets::who &&
+                        traits.family != FaultTraits::Family::byzantine && traits.key != "heal";
+  return has_list ? std::string(traits.key) : "";
+}
+
+// All whom the one and the other hit at the same instant. `action` is that of `one`.
+std::optional<Json> hit_together(const Json& one, const Json& other, const std::string& action) {
+  if (!same_but(one, other, action) || one[action].is_object() || other[action].is_object())
+    return std::nullopt;
+  Json joined = one;
+  joined[action] = as_list(one[action]);
+  for (const Json& target : as_list(other[action])) joined[action].push_back(target);
+  return joined;
 }
 
 }  // namespace
@@ -97,10 +111,11 @@ Candidates joined_faults(const Json& scenario) {
   const Json faults = scenario.value("faults", Json::array());
   for (std::size_t i = 0; i < faults.size(); ++i) ends_as_for(scenario, i, out);
   for (std::size_t i = 0; i < std::min(faults.size(), most_joined); ++i) {
+    const std::string action = action_with_list(faults[i]);
     for (std::size_t k = i + 1; k < std::min(faults.size(), most_joined); ++k) {
       auto joined = both_ways(faults[i], faults[k]);
       if (!joined) joined = isolated_both_ways(faults[i], faults[k]);
-      if (!joined) joined = hit_together(faults[i], faults[k]);
+      if (!joined) joined = hit_together(faults[i], faults[k], action);
       if (!joined) continue;
       out.push_back(scenario);
       out.back()["faults"][i] = std::move(*joined);

@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/scenario/fault_traits.hpp"
+
 namespace lockstep::sim::guided {
 namespace {
 
@@ -289,7 +291,7 @@ class DenseFaults : FaultWriter {
   void add_any_declared_fault() {
     const FaultKind& kind = dice_.pick(attacks_.survives);
     if (!kind.on(sketch_.stage) || kind.spoils) return;
-    if (kind.name == std::string("heal") || kind.name == std::string("restart")) return;
+    if (fault_traits(kind.name).is_remedy()) return;
     const Duration at = draw_time(window_);
     Json timing = timing_of({at, at + draw_outage_length()});
     Json value = kind.draw(dice_, sketch_.stage);

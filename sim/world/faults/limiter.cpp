@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/world/faults/conditions.hpp"
 #include "sim/world/faults/injector.hpp"
@@ -47,7 +48,8 @@ void FaultLimiter::admit(const FaultAction& action, EndpointSet& who, FaultInjec
 
 // The channels shorten the delays of the other faults of the network.
 bool FaultLimiter::breaks_delay_bound(const FaultAction& action, Instant now) const {
-  return limits_.max_delay && now >= limits_.stable_from && is_untimely_fault(spec_of(action).key);
+  return limits_.max_delay && now >= limits_.stable_from &&
+         fault_traits(spec_of(action).key).is_untimely();
 }
 
 void FaultLimiter::admit_crashes(EndpointSet& who, FaultInjector& faults) {

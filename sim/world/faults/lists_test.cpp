@@ -1,5 +1,5 @@
-// Lists of faults that are no code: pages, the schema for editors, the colours of figures. Each has
-// what the specs of the faults say, and nothing else.
+// The lists of faults outside the specs: the table of traits, pages, the schema, and the lists of
+// Go and Python. Each must agree with the specs and the traits.
 #include <doctest/doctest.h>
 
 #include <fstream>
@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/scenario/fault_spec.hpp"
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/world/registry.hpp"
 
 namespace lockstep::sim {
@@ -70,6 +71,75 @@ Keys first_column(const std::string& path, const std::string& begin = "",
   return keys;
 }
 
+// The quoted words in a file from `after` to the next closing brace.
+std::vector<std::string> quoted_in(const std::string& path, const std::string& after) {
+  const std::string code = text_of_file(path);
+  const std::size_t from = code.find(after);
+  REQUIRE(from != std::string::npos);
+  std::vector<std::string> words;
+  const std::size_t end = code.find('}', from);
+  for (std::size_t at = code.find('"', from); at < end; at = code.find('"', at + 1)) {
+    const std::size_t begin = at + 1;
+    at = code.find('"', begin);
+    words.push_back(code.substr(begin, at - begin));
+  }
+  return words;
+}
+
+TEST_CASE("the table of traits has one row for each spec") {
+  Keys rows;
+  for (const FaultTraits& row : fault_table()) {
+    CHECK(&fault_traits(row.key) == &row);
+    rows.emplace(row.variant_of.empty() ? row.key : row.variant_of);
+  }
+  CHECK(rows == together(all_keys(), {"kill"}));
+  for (const std::string& verb : verbs()) CHECK_FALSE(fault_traits(verb).disturbs());
+}
+
+TEST_CASE("the traits of a fault agree with its spec") {
+  using Family = FaultTraits::Family;
+  for (const FaultSpec* spec : fault_specs()) {
+    const FaultTraits& row = fault_traits(spec->key);
+    const Remedy remedies = spec->aftermath.undone_by;
+    CAPTURE(row.key);
+    CHECK((row.family == Family::byzantine) == (spec->corrupts == Corrupts::word));
+    CHECK((row.family == Family::clock) == (spec->corrupts == Corrupts::clock));
+    if (spec->corrupts == Corrupts::disk)
+      CHECK((row.family == Family::damage && row.keeps_victims));
+    if (row.family == Family::crash) CHECK(remedies == Remedy::restart);
+    if (!row.disturbs()) CHECK(spec->lasts == Lasts::no);
+    if (row.family != Family::network) continue;
+    CHECK(remedies == Remedy::heal);
+    CHECK(row.messages != FaultTraits::Messages::untouched);
+  }
+}
+
+TEST_CASE("each of the simulator's coverage conditions has a fault that causes it") {
+  Keys caused{"forged"};  // by a power of traitors, which is not an action
+  for (const FaultTraits& row : fault_table()) {
+    caused.emplace(row.sign);
+    for (const std::string_view condition : row.leads_to) caused.emplace(condition);
+  }
+  caused.erase("");
+  const auto conditions = with_those_of_the_world({}, true);
+  CHECK(caused == Keys(conditions.begin(), conditions.end()));
+}
+
+TEST_CASE("each default fault of programs has a weight and a turn of its own") {
+  std::set<std::uint32_t> turns;
+  for (const FaultTraits& row : fault_table()) {
+    CAPTURE(row.key);
+    const bool is_given = (row.given_to & (FaultTraits::servers | FaultTraits::maelstrom)) != 0;
+    CHECK((row.in_programs.weight > 0) == is_given);
+    if (is_given) CHECK(turns.insert(row.in_programs.turn).second);
+  }
+}
+
+TEST_CASE("the Go package has the default faults in their order") {
+  CHECK(quoted_in("sim/hosted/go/src/lockstep/protocol.go", "fault := range []string{") ==
+        default_faults(FaultTraits::users_protocols));
+}
+
 TEST_CASE("docs/explanation/faults.md lists every kind") {
   const Keys keys = all_keys();
   CHECK(first_column("docs/explanation/faults.md") == keys);
@@ -108,25 +178,25 @@ TEST_CASE("the schema has each, knows it for an action, and which of them last")
 }
 
 TEST_CASE("figures of a run shade what makes the network rough, and mark what is done at once") {
-  const std::string code = text_of_file("sdk/python/lockstep/_plots/run_folder.py");
-  const auto listed = [&](const std::string& after, char end) {
-    const std::size_t from = code.find(after);
-    REQUIRE(from != std::string::npos);
-    const std::string list = code.substr(from + after.size(), code.find(end, from) - from);
-    Keys keys;
-    for (std::size_t at = list.find('"'); at < list.find(end); at = list.find('"', at + 1)) {
-      const std::size_t begin = at + 1;
-      at = list.find('"', begin);
-      keys.insert(list.substr(begin, at - begin));
-    }
-    return keys;
+  const auto listed = [](const std::string& after) {
+    const auto words = quoted_in("sdk/python/lockstep/_plots/run_folder.py", after);
+    return Keys(words.begin(), words.end());
   };
-  CHECK(listed("WEATHER = {", '}') == keys_where([](const FaultSpec& spec) {
+  // The plots shade cuts and nodes that are down or paused from other facts of the trace.
+  for (const FaultTraits& row : fault_table()) {
+    CAPTURE(row.key);
+    if (row.family == FaultTraits::Family::network)
+      CHECK(listed("WEATHER = {").contains(std::string(row.key)) ==
+            !(row.loses_messages() && row.targets != FaultTraits::Targets::optional_ends));
+    if (row.family == FaultTraits::Family::damage)
+      CHECK(listed("AT_ONCE = {").contains(std::string(row.key)));
+  }
+  CHECK(listed("WEATHER = {") == keys_where([](const FaultSpec& spec) {
           return spec.story.looks == Looks::slow || spec.story.looks == Looks::rough;
         }));
-  CHECK(listed("AT_ONCE = {", '}') == together({"tell"}, keys_where([](const FaultSpec& spec) {
-                                                 return spec.story.looks == Looks::instant;
-                                               })));
+  CHECK(listed("AT_ONCE = {") == together({"tell"}, keys_where([](const FaultSpec& spec) {
+                                            return spec.story.looks == Looks::instant;
+                                          })));
 }
 
 }  // namespace

@@ -3,18 +3,14 @@
 #include <algorithm>
 
 #include "sim/scenario/byzantine_declaration.hpp"
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
 
 namespace lockstep::sim {
 namespace {
 
-bool delays_messages(std::string_view kind) {
-  return kind == "reorder" || kind == "delay" || kind == "clog" || kind == "slow_link";
-}
-bool loses_messages(std::string_view kind) {
-  return kind == "partition" || kind == "cut" || kind == "isolate" || kind == "swizzle" ||
-         kind == "lose";
-}
+bool delays_messages(std::string_view kind) { return fault_traits(kind).delays_messages(); }
+bool loses_messages(std::string_view kind) { return fault_traits(kind).loses_messages(); }
 
 }  // namespace
 

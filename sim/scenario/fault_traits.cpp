@@ -1,0 +1,213 @@
+#include "sim/scenario/fault_traits.hpp"
+
+#include <algorithm>
+
+namespace lockstep::sim {
+namespace fault_rows {
+
+using Family = FaultTraits::Family;
+using Targets = FaultTraits::Targets;
+using Messages = FaultTraits::Messages;
+using enum FaultTraits::Subjects;
+
+constexpr unsigned every_subject = users_protocols | servers | maelstrom;
+constexpr std::string_view without_running_node = "it met no running node";
+constexpr std::string_view without_write = "it met no write";
+
+constexpr FaultTraits request{.key = {}, .family = Family::order};
+constexpr FaultTraits all[] = {
+    {.key = "partition",
+     .family = Family::network,
+     .targets = Targets::groups,
+     .messages = Messages::lost,
+     .is_cut = true,
+     .leads_to = {"partitioned"},
+     .given_to = every_subject,
+     .in_programs = {.turn = 2, .weight = 4}},
+    {.key = "cut",
+     .family = Family::network,
+     .targets = Targets::ends,
+     .messages = Messages::lost,
+     .is_cut = true,
+     .in_endings = true,
+     .given_to = users_protocols},
+    {.key = "isolate",
+     .family = Family::network,
+     .messages = Messages::lost,
+     .is_cut = true,
+     .in_endings = true,
+     .given_to = users_protocols},
+    {.key = "swizzle",
+     .family = Family::network,
+     .messages = Messages::lost,
+     .given_to = users_protocols},
+    {.key = "clog",
+     .family = Family::network,
+     .targets = Targets::ends,
+     .messages = Messages::held,
+     .sign = "message_clogged",
+     .why_idle = "it met no message",
+     .given_to = users_protocols},
+    {.key = "lose",
+     .family = Family::network,
+     .targets = Targets::optional_ends,
+     .messages = Messages::lost,
+     .sign = "message_lost",
+     .why_idle = "it lost no message",
+     .given_to = every_subject,
+     .in_programs = {.turn = 10, .weight = 1}},
+    {.key = "duplicate",
+     .family = Family::network,
+     .targets = Targets::optional_ends,
+     .messages = Messages::copied,
+     .sign = "message_duplicated",
+     .why_idle = "it copied no message",
+     .given_to = users_protocols | maelstrom,
+     .in_programs = {.turn = 12, .weight = 1}},
+    {.key = "corrupt",
+     .family = Family::network,
+     .targets = Targets::optional_ends,
+     .messages = Messages::damaged,
+     .sign = "message_corrupted",
+     .why_idle = "it damaged no message",
+     .given_to = users_protocols},
+    {.key = "reorder",
+     .family = Family::network,
+     .targets = Targets::optional_ends,
+     .messages = Messages::reordered,
+     .given_to = users_protocols | maelstrom,
+     .in_programs = {.turn = 13, .weight = 1}},
+    {.key = "delay",
+     .family = Family::network,
+     .targets = Targets::optional_ends,
+     .messages = Messages::delayed,
+     .sign = "message_late",
+     .why_idle = "it delayed no message",
+     .given_to = every_subject,
+     .in_programs = {.turn = 11, .weight = 1}},
+    {.key = "slow_link",
+     .family = Family::network,
+     .targets = Targets::ends,
+     .messages = Messages::delayed,
+     .given_to = users_protocols},
+    {.key = "throttle",
+     .family = Family::network,
+     .messages = Messages::queued,
+     .leads_to = {"throttled"},
+     .given_to = users_protocols},
+    {.key = "pause",
+     .family = Family::process,
+     .messages = Messages::queued,
+     .in_endings = true,
+     .sign = "paused",
+     .why_idle = without_running_node,
+     .given_to = every_subject,
+     .in_programs = {.turn = 4, .weight = 3}},
+    {.key = "slow_processor", .family = Family::process},
+    {.key = "clock",
+     .family = Family::clock,
+     .leads_to = {"clock_jumped", "clock_drifted"},
+     .given_to = every_subject,
+     .in_programs = {.turn = 8, .weight = 1}},
+    {.key = "heal", .family = Family::remedy},
+    {.key = "resume", .family = Family::remedy},
+    {.key = "restart",
+     .family = Family::remedy,
+     .in_endings = true,
+     .leads_to = {"restarted", "crashed_in_recovery", "torn_tail"},
+     .given_to = users_protocols},
+    {.key = "kill",
+     .family = Family::crash,
+     .given_to = servers,
+     .in_programs = {.turn = 5, .weight = 2, .hits_several = true}},
+    {.key = "crash",
+     .family = Family::crash,
+     .in_endings = true,
+     .sign = "crashed",
+     .why_idle = without_running_node,
+     .leads_to = {"records_lost"},
+     .given_to = every_subject,
+     .in_programs = {.turn = 1, .weight = 4, .hits_several = true}},
+    {.key = "torn",
+     .family = Family::crash,
+     .variant_of = "crash",
+     .given_to = servers,
+     .in_programs = {.turn = 6, .weight = 2, .hits_several = true}},
+    {.key = "wipe", .family = Family::crash, .keeps_victims = true, .leads_to = {"wiped"}},
+    {.key = "slow_disk",
+     .family = Family::disk,
+     .given_to = users_protocols | servers,
+     .in_programs = {.turn = 7, .weight = 1, .hits_several = true}},
+    {.key = "stall_disk",
+     .family = Family::disk,
+     .sign = "disk_stalled",
+     .why_idle = without_write,
+     .given_to = servers,
+     .in_programs = {.turn = 3, .weight = 3, .hits_several = true}},
+    // A node that learns of a full disk may stop writing.
+    {.key = "full_disk",
+     .family = Family::disk,
+     .sign = "disk_full",
+     .given_to = servers,
+     .in_programs = {.turn = 9, .weight = 1}},
+    {.key = "fail_sync",
+     .family = Family::disk,
+     .sign = "sync_failed",
+     .why_idle = without_write,
+     .given_to = servers,
+     .in_programs = {.turn = 14, .weight = 2}},
+    {.key = "flip",
+     .family = Family::damage,
+     .keeps_victims = true,
+     .sign = "bit_flipped",
+     .why_idle = "the disk had no record",
+     .leads_to = {"start_refused"}},
+    {.key = "misdirect",
+     .family = Family::damage,
+     .keeps_victims = true,
+     .sign = "misdirected",
+     .why_idle = without_write},
+    {.key = "flip_last",
+     .family = Family::damage,
+     .keeps_victims = true,
+     .sign = "bit_flipped",
+     .why_idle = "the disk had no record whose damage would show",
+     .leads_to = {"start_refused"}},
+    {.key = "lose_tail",
+     .family = Family::damage,
+     .sign = "tail_lost",
+     .why_idle = "the disk had no last record that could be lost"},
+    {.key = "traitor",
+     .family = Family::byzantine,
+     .keeps_victims = true,
+     .leads_to = {"kept_silent", "lied", "equivocated", "replayed"}},
+    {.key = "twins",
+     .family = Family::byzantine,
+     .keeps_victims = true,
+     .sign = "twins",
+     .why_idle = "it started no second copy"},
+    {.key = "vitals", .family = Family::order},
+    {.key = "change_members", .family = Family::order}};
+
+}  // namespace fault_rows
+
+bool FaultTraits::causes(std::string_view condition) const {
+  return !condition.empty() && (sign == condition || std::ranges::count(leads_to, condition) > 0);
+}
+
+std::span<const FaultTraits> fault_table() { return fault_rows::all; }
+
+const FaultTraits& fault_traits(std::string_view key) {
+  const auto* const row = std::ranges::find(fault_rows::all, key, &FaultTraits::key);
+  return row == std::end(fault_rows::all) ? fault_rows::request : *row;
+}
+
+std::vector<std::string> default_faults(FaultTraits::Subjects subject) {
+  std::vector<std::string> keys;
+  for (const FaultTraits& row : fault_table()) {
+    if ((row.given_to & subject) != 0) keys.emplace_back(row.key);
+  }
+  return keys;
+}
+
+}  // namespace lockstep::sim
