@@ -10,6 +10,7 @@
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/promised_models.hpp"
+#include "sim/world/never_seen_text.hpp"
 
 namespace lockstep::hosted {
 
@@ -64,8 +65,8 @@ void complete_outcome(Run& run, bool is_directed, sim::Outcome& outcome) {
   run.add_remarks(outcome.remarks);
   if (run.failure) {
     // What the scenario expects of the rest of the run is beside the point.
-    std::erase_if(outcome.reasons,
-                  [](const std::string& reason) { return reason.starts_with("never seen: "); });
+    for (const std::string& condition : scenario.expect.sometimes)
+      std::erase(outcome.reasons, sim::never_seen_text(condition));
     if (outcome.verdict == sim::RunVerdict::pass && sim::is_ignored(scenario, run.failure->rule)) {
       outcome.verdict = sim::RunVerdict::undecided;
       outcome.reasons.push_back("the run ended early with a violation of " + run.failure->rule);

@@ -18,6 +18,7 @@
 #include "sim/hosted/administration/requests.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/definition.hpp"
+#include "sim/hosted/failure_text.hpp"
 #include "sim/hosted/isolation/shared_state_check.hpp"
 #include "sim/hosted/node_folders.hpp"
 #include "sim/hosted/service/checker.hpp"
@@ -160,10 +161,8 @@ class MachineValue {
       if (recorder_) recorder_->stepped(now, event, *machine_, effects, first);
     } catch (const MachineFailed& failed) {
       effects.clear();
-      const std::string node = display_name(node_), what = failed.what();
       const std::string message =
-          fmt::format("{}{} (step {}: {})", what.starts_with(node) ? "" : node + " ", what,
-                      run_->steps, to_text(event));
+          failure_text(display_name(node_), failed.what(), run_->steps, to_text(event));
       if (!run_->in_world) throw std::runtime_error(message + "\n" + failed.details);
       const bool lacks_rule =
           failed.rule == library_failure && run_->definition.description().library.empty();

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/check/judging/evidence.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/rounds.hpp"
@@ -113,8 +114,10 @@ void list_assertions(const Expect& expect, CheckList& checks) {
 
 // The checker of linearizability sees only the operations on single keys, and may have seen none.
 void correct_reason_of_linearizability(Outcome& outcome) {
+  using Gap = judging::EvidenceGap;
   const auto entry = outcome.checks.entries().find("linearizability");
-  if (entry == outcome.checks.entries().end() || entry->second.reason != "no operation succeeded" ||
+  if (entry == outcome.checks.entries().end() ||
+      entry->second.reason != Gap{Gap::Kind::no_success}.reason() ||
       evidence_of(outcome).operations.value_or(0) == 0)
     return;
   outcome.checks.skipped(

@@ -9,6 +9,18 @@
 namespace lockstep::sim {
 namespace {
 
+constexpr const char* figure_rule = "expected figure";
+constexpr const char* recovery_claim_rule = "expected recovery";
+
+// The text of a violated assertion begins with its label and a space, and claim_told_of() reads no
+// further. `name` is the member or index below the key of `expect`. The parser labels the members
+// of lists with their paths, and a coverage condition is its own label.
+std::string claim_label(const std::string& key, const std::string& name) {
+  if (key == "figures") return name;
+  if (key == "messages") return "the number of " + name;
+  return fmt::format("expect.{}[{}]", key, name);
+}
+
 // What the operation came to, where that is not what is claimed.
 std::string unlike_answer(const AnswerClaim& claim, const HistoryOperation& operation) {
   using enum HistoryOperation::Outcome;
@@ -42,9 +54,8 @@ void judge_number(const std::string& what, double number, const Limit& limit, In
   const std::string found = is_lower_bound
                                 ? "at least " + figure_text(number) + " (still open at the end)"
                                 : figure_text(number);
-  violations.push_back({"expected figure",
-                        what + " is " + found + ", but is expected to be " + limit.text, nobody,
-                        now});
+  violations.push_back(
+      {figure_rule, what + " is " + found + ", but is expected to be " + limit.text, nobody, now});
 }
 
 }  // namespace
@@ -89,7 +100,7 @@ void RunCheck::judge_wait(Instant now, Recovery recovery) {
   recovery.finished();
   waited_ = std::max(waited_ + recovery.waited(now), recovery.longest_relapse(now).length);
   if (waited_ > *bound)
-    found_.push_back({"expected recovery",
+    found_.push_back({recovery_claim_rule,
                       "no progress within " + to_text(*bound) + " of " + to_text(*unrecovered_) +
                           ", when a fault started or ended",
                       nobody, now});
@@ -100,7 +111,7 @@ void RunCheck::ends(Instant now, const Recovery& recovery) {
   for (StateCheck& state : states_) add(state.ends(now));
   for (std::size_t i = 0; i < sent_.size(); ++i) {
     const auto& [kind, limit] = claims_.messages[i];
-    judge_number("the number of " + kind, sent_[i], limit, now, found_);
+    judge_number(claim_label("messages", kind), sent_[i], limit, now, found_);
   }
   const std::optional<Instant> unrecovered = unrecovered_;
   judge_wait(now, recovery);
@@ -136,19 +147,19 @@ void RunCheck::doubt(Instant ended, Outcome& outcome) const {
 
 Json claim_told_of(const Json& expect, const std::string& rule, const std::string& text) {
   Json alone = Json::object();
-  // The text names the witness itself, whereas the scenario may use an alias.
-  if (rule == "expected state" && text.ends_with(" was seen, but is listed in expect.never"))
-    alone["never"].push_back(text.substr(0, text.find(' ')));
   for (const std::string key : keys_of_run_claims) {
     if (!expect.contains(key)) continue;
-    if (expect[key].is_string() && rule == "expected recovery") alone[key] = expect[key];
-    if (expect[key].is_string()) continue;
-    for (const auto& [name, claim] : expect[key].items()) {
-      if (text.starts_with((key == "messages" ? "the number of " : "") + name + " is "))
-        alone[key][name] = claim;
-      if (text.starts_with(fmt::format("expect.{}[{}] ", key, name))) alone[key].push_back(claim);
+    const Json& claims = expect[key];
+    if (claims.is_string() && rule == recovery_claim_rule) alone[key] = claims;
+    if (claims.is_string() || claims.is_object() != (rule == figure_rule)) continue;
+    for (const auto& [name, claim] : claims.items()) {
+      if (!text.starts_with(claim_label(key, name) + ' ')) continue;
+      (claims.is_object() ? alone[key][name] : alone[key].emplace_back()) = claim;
     }
   }
+  // The label is the condition itself, whereas the scenario may use an alias.
+  if (rule == "expected state" && !text.starts_with("expect."))
+    alone["never"].push_back(text.substr(0, text.find(' ')));
   return alone;
 }
 
@@ -157,7 +168,8 @@ void judge_claims(const RunClaims& claims, const std::vector<HistoryOperation>& 
                   std::vector<Violation>& violations, Outcome& outcome) {
   for (const auto& [name, limit] : claims.figures) {
     if (const auto figure = outcome.find_figure(name))
-      judge_number(name, *figure, limit, now, violations, outcome.is_lower_bound(name));
+      judge_number(claim_label("figures", name), *figure, limit, now, violations,
+                   outcome.is_lower_bound(name));
     else
       outcome.checks.skipped("expect.figures " + name, not_observable_reason,
                              not_observable_remedy);

@@ -77,6 +77,16 @@ TEST_CASE("a violation leads back to its claim, which alone is kept for shrinkin
                 R"({"figures":{"candidacies":9}}{"never":["crashed"]})");
 }
 
+TEST_CASE("only the label of a violation's text decides which claim is kept") {
+  const Json all = Json::parse(R"({"figures": {"crashed": 9}, "never": ["crashed", {"n1": {}}]})");
+  CHECK(claim_told_of(all, "expected figure", "crashed in other words").dump() ==
+        R"({"figures":{"crashed":9}})");
+  CHECK(claim_told_of(all, "expected state", "crashed in other words").dump() ==
+        R"({"never":["crashed"]})");
+  CHECK(claim_told_of(all, "expected state", "expect.never[1] in other words").dump() ==
+        R"({"never":[{"n1":{}}]})");
+}
+
 TEST_CASE("a rule that may break excuses no claim") {
   const Overrides stuck{{"down", R"(["n1"])"},
                         {"workload", "{}"},

@@ -6,6 +6,7 @@
 #include "sim/check/judging/send_times.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/world/model_checks.hpp"
+#include "sim/world/never_seen_text.hpp"
 #include "sim/world/overdue.hpp"
 #include "sim/world/served.hpp"
 #include "sim/world/workload/window.hpp"
@@ -93,7 +94,7 @@ void settle_verdict(const Expect& expect, const std::vector<Violation>& violatio
       continue;
     }
     if (outcome.verdict == RunVerdict::pass) outcome.verdict = RunVerdict::violated;
-    outcome.reasons.push_back("never seen: " + witness);
+    outcome.reasons.push_back(never_seen_text(witness));
   }
 }
 

@@ -5,19 +5,15 @@
 
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/definition.hpp"
+#include "sim/hosted/failure_text.hpp"
 #include "sim/scenario/formats.hpp"
-#include "sim/scenario/program_files.hpp"
+#include "sim/scenario/rule_sameness.hpp"
 
 namespace lockstep::sim {
 namespace {
 
 bool is_digit(char c) { return std::isdigit(static_cast<unsigned char>(c)) != 0; }
 bool is_letter(char c) { return std::isalpha(static_cast<unsigned char>(c)) != 0; }
-
-// Which operation fits nowhere, and how long nothing happened, is chance.
-bool has_one_shape(std::string_view rule) {
-  return rule == "linearizability" || rule == "recovery" || rule == "shared state";
-}
 
 // An author's message may print whole states, which change while a scenario shrinks.
 bool is_hosted_check(std::string_view rule, const ProtocolFormat* format) {
@@ -31,32 +27,19 @@ bool is_hosted_check(std::string_view rule, const ProtocolFormat* format) {
          std::count(description.liveness.begin(), description.liveness.end(), rule) > 0;
 }
 
-// Of "n3 raised KeyError at ring.py:45: 7 (step 9: …)", the exception and its line.
-std::string shape_of_failure(const std::string& text) {
-  const std::string cause = text.substr(0, std::min(text.find(": "), text.find(" (step ")));
-  const std::size_t raised = cause.find("raised ");
-  return raised == std::string::npos ? shape_of(cause) : cause.substr(raised);
-}
-
-// These rules quote the protocol's values.
-bool is_byzantine_check(std::string_view rule, const ProtocolFormat* format) {
-  return format != nullptr && format->byzantine &&
-         (rule == "agreement" || rule == "validity" || rule == "integrity" || rule == "progress");
-}
-
-// The rules of clients quote operations. Only a server's exit has causes worth telling apart.
-bool is_check_of_programs(std::string_view rule, const ProtocolFormat* format) {
-  return format != nullptr && runs_programs(*format) && rule != "internal check" &&
-         rule != "server crashed" && rule != "server exited" && rule != "restart";
+std::string pattern_of_cause(std::string_view text) {
+  const std::string_view cause = hosted::cause_of_failure(text);
+  const auto exception = hosted::exception_in(cause);
+  return exception ? std::string(*exception) : shape_of(cause);
 }
 
 RunEnd violated_end(std::string rule, std::string text, const ProtocolFormat* format = nullptr) {
   std::string fingerprint = rule;
-  if (!has_one_shape(rule) && !is_hosted_check(rule, format) && !is_byzantine_check(rule, format) &&
-      !is_check_of_programs(rule, format))
-    fingerprint += ": " + (rule == hosted::machine_failure || rule == hosted::library_failure
-                               ? shape_of_failure(text)
-                               : shape_of(text));
+  switch (is_hosted_check(rule, format) ? Sameness::by_rule : sameness_in_tables(format, rule)) {
+    case Sameness::by_rule: break;
+    case Sameness::by_pattern: fingerprint += ": " + shape_of(text); break;
+    case Sameness::by_cause: fingerprint += ": " + pattern_of_cause(text); break;
+  }
   return {RunEnd::Kind::violated, std::move(rule), std::move(text), std::move(fingerprint)};
 }
 
@@ -75,7 +58,8 @@ std::string_view name_of(RunEnd::Kind kind) {
   return "?";
 }
 
-// A failed check says "file:line: claim on event": the event is chance, the line is not.
+// A failed check says "file:line: claim on event". The event is chance, but the line is not. Stored
+// fingerprints fix this form, and world_verdict_test.cpp holds the simulator to it.
 std::string shape_of(std::string_view text) {
   const std::size_t on = text.find(" on ");
   const bool check = text.find(".cpp:") < on || text.find(".hpp:") < on;

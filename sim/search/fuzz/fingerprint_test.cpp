@@ -2,6 +2,10 @@
 
 #include <doctest/doctest.h>
 
+#include "sim/hosted/failure_text.hpp"
+#include "sim/hosted/programs/protocol.hpp"
+#include "sim/world/registry.hpp"
+
 namespace lockstep::sim {
 namespace {
 
@@ -44,6 +48,33 @@ TEST_CASE("a history has one way not to be linearizable, and a cluster one not t
   CHECK(end_of(violated("recovery", "x")).fingerprint == "recovery");
   CHECK(end_of(violated("log matching", "x")).fingerprint !=
         end_of(violated("log matching", "y")).fingerprint);
+}
+
+TEST_CASE("the tables of rules say which violations are the same") {
+  const auto fingerprint = [](const ProtocolFormat& format, const char* rule) {
+    return end_of(violated(rule, "n1 has 2"), &format).fingerprint;
+  };
+  const ProtocolFormat servers = programs::programs_protocol().format;
+  for (const char* rule : {"agreement", "validity", "integrity", "progress"}) {
+    CHECK(fingerprint(protocol_named("pbft").format, rule) == rule);
+    CHECK(fingerprint(protocol_named("raft").format, rule) == rule + std::string(": # has #"));
+  }
+  for (const char* rule : {"lost write", "server stuck", "a rule of a client"})
+    CHECK(fingerprint(servers, rule) == rule);
+  for (const char* rule : {"server crashed", "server exited", "restart", "internal check"})
+    CHECK(fingerprint(servers, rule) == rule + std::string(": # has #"));
+}
+
+TEST_CASE("the failures of a node are the same if they have the same cause") {
+  const auto fingerprint = [](const char* rule, const std::string& what) {
+    return end_of(violated(rule, hosted::failure_text("n3", what, 9, "timer tick"))).fingerprint;
+  };
+  CHECK(fingerprint("machine failure", "raised KeyError at ring.py:45: 7") ==
+        "machine failure: raised KeyError at ring.py:45");
+  CHECK(fingerprint("machine failure", "raised Full at ring.py:4") ==
+        "machine failure: raised Full at ring.py:4");
+  CHECK(fingerprint("library failure", "n3 panicked: log is short") ==
+        "library failure: # panicked");
 }
 
 TEST_CASE("an undecided run is no finding; what befalls a process is") {
