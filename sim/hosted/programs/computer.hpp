@@ -40,7 +40,7 @@ struct Site {
 };
 
 [[nodiscard]] inline bool has_succeeded(const supervisor::Step& step) {
-  return step.reason.ends_with("exited with code 0");
+  return step.exit_code == 0;
 }
 
 class Computer {

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <csignal>
 
 #include "core/text/one_line.hpp"
 #include "core/text/to_text.hpp"
@@ -86,8 +87,8 @@ void Server::load_prepared(const DiskImage& image) {
   prepared_ = computer_.launch().prepare.size();
 }
 
-void Server::follow_once(const std::string& ending) {
-  if (ending != "exited with code 0")
+void Server::follow_once(const std::string& ending, bool has_worked) {
+  if (!has_worked)
     refuse("once", "ran a command of 'once' that " + ending + quoted_log(),
            "correct it, or set 'ready' if it came before the servers could answer");
   ++once_done_;
@@ -150,9 +151,10 @@ std::optional<supervisor::Step> Server::run_programs() {
 
 void Server::judge(const supervisor::Step& step) {
   if (meets_limit(step)) return;
-  for (const std::string& process : step.crashes) judge_crash(process);
+  for (std::size_t i = 0; i < step.crashes.size(); ++i)
+    judge_crash(step.crashes[i], step.crash_signals.at(i));
   if (step.state != supervisor::Step::State::running) return judge_end(step);
-  if (step.guest_ended) follow_once(*step.guest_ended);
+  if (step.guest_ended) follow_once(*step.guest_ended, step.guest_succeeded);
   if (is_ready_ || !looks_ready()) return;
   is_ready_ = was_ever_ready_ = true;
   if (!is_in_first_start()) record_.has_restarted = true;
@@ -164,13 +166,13 @@ void Server::judge(const supervisor::Step& step) {
 bool Server::meets_limit(const supervisor::Step& step) {
   std::string cause;
   for (const std::string& gap : step.gaps) {
-    if (survived_.insert(gap).second) cause = text::one_line(gap);
+    if (!survived_.contains(gap)) cause = text::one_line(gap);
   }
+  // A refused call is the more likely cause.
   for (const std::string& predicate : step.unmodelled) {
-    const bool fails = predicate.find("not supported") != std::string::npos ||
-                       predicate.find("refused") != std::string::npos;
-    if (survived_.insert(predicate).second && fails) cause = predicate;
+    if (step.gaps.contains(predicate) && !survived_.contains(predicate)) cause = predicate;
   }
+  survived_.insert(step.gaps.begin(), step.gaps.end());
   const bool has_failed =
       step.state != supervisor::Step::State::running ? !has_succeeded(step) : !step.crashes.empty();
   const bool is_refused =
@@ -194,11 +196,11 @@ std::string Server::quoted_log() const {
 }
 
 // Of a process behind a start script, or of a worker. Some programs try instructions in a child.
-void Server::judge_crash(const std::string& process) {
+void Server::judge_crash(const std::string& process, int signal) {
   const bool is_first_start =
       site_.phase != Phase::test || (!was_ever_ready_ && has_met_no_fault());
   if (is_first_start) survived_.insert(process);
-  const bool is_abort = process.find("signal 6 ") != std::string::npos;
+  const bool is_abort = signal == SIGABRT;
   const bool is_excused = is_first_start || settings_.on_exit == NodeSettings::OnExit::restart ||
                           (is_abort && (computer_.has_disk_trouble() || !is_ready_)) ||
                           (!is_ready_ && survived_.contains(process));
@@ -250,10 +252,10 @@ void Server::judge_end(const supervisor::Step& step) {
                ? "a server must keep running; if it is meant to end, set on_exit to \"stay_down\""
                : "correct its command or its files");
   }
-  const bool has_signal = step.reason.find("killed by signal") != std::string::npos;
+  const bool has_signal = step.exit_signal != 0;
   const bool has_crashed = has_signal || computer_.log().shows_stack_trace(site_.machine_time());
   // A server may call abort() on purpose. A start that fails during faults may succeed after them.
-  const bool may_be_meant = !has_signal || step.reason.find("signal 6 ") != std::string::npos;
+  const bool may_be_meant = !has_signal || step.exit_signal == SIGABRT;
   const bool is_excused =
       is_allowed || (may_be_meant && (computer_.has_disk_trouble() || was_starting));
   if (is_stuck) {

@@ -70,8 +70,8 @@ class Server {
   void judge(const supervisor::Step& step);
   void judge_end(const supervisor::Step& step);
   void end_programs();
-  void judge_crash(const std::string& process);
-  void follow_once(const std::string& ending);
+  void judge_crash(const std::string& process, int signal);
+  void follow_once(const std::string& ending, bool has_worked);
   [[nodiscard]] bool meets_limit(const supervisor::Step& step);
   [[nodiscard]] std::string quoted_log() const;
   [[nodiscard]] bool looks_ready() const;

@@ -151,6 +151,11 @@ class Call {
   virtual void report(std::string unmodelled) = 0;  // see Step::unmodelled
   virtual void note_gap(std::string gap) = 0;       // see Step::gaps
   virtual void raise(int signal) = 0;               // sends it to the thread, as for SIGPIPE
+  // For what the program cannot do here, and may therefore fail.
+  void report_refusal(const std::string& unmodelled) {
+    report(unmodelled);
+    note_gap(unmodelled);
+  }
 
  protected:
   ~Call() = default;

@@ -99,8 +99,8 @@ void Futexes::futex(Thread& thread) {
       wake(0, jobs_.threads.size());  // they all try again
       return thread.answer(0);
     default:
-      jobs_.report("uses futex operation " + std::to_string(operation) +
-                   ", which is not supported");
+      jobs_.report_refusal("uses futex operation " + std::to_string(operation) +
+                           ", which is not supported");
       return thread.answer(-ENOSYS);
   }
 }

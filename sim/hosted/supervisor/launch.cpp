@@ -131,6 +131,16 @@ std::string exit_text(int status) {
          strsignal(WTERMSIG(status)) + ")";
 }
 
+void note_exit(int status, Step& step) {
+  step.state = Step::State::exited;
+  step.reason = exit_text(status);
+  if (WIFSIGNALED(status)) {
+    step.exit_signal = WTERMSIG(status);
+  } else {
+    step.exit_code = WEXITSTATUS(status);
+  }
+}
+
 Duration cpu_time(pid_t process) {
   clockid_t clock{};
   timespec used{};

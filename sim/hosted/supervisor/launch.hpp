@@ -79,6 +79,8 @@ struct AdoptOrphans {
 
 // "exited with code 3", for a status from waitpid().
 [[nodiscard]] std::string exit_text(int status);
+// Notes in the step that the program has ended with this status from waitpid().
+void note_exit(int status, Step& step);
 // The processor time of all threads of a process, or 0 if the process is gone.
 [[nodiscard]] Duration cpu_time(pid_t process);
 

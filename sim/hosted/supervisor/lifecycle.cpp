@@ -136,6 +136,7 @@ void Lifecycle::note_death(Thread& thread, int status) {
   jobs_.timers.forget(jobs_.ids.virtual_id(thread.id));
   if (thread.group->is_guest) {
     jobs_.step.guest_ended = exit_text(status);
+    jobs_.step.guest_succeeded = status == 0;
     return;
   }
   // A wrapper may leave the real program running in the background.
@@ -144,12 +145,14 @@ void Lifecycle::note_death(Thread& thread, int status) {
   const std::string& command = thread.group->command;
   const bool daemon_crashed = jobs_.is_server && thread.parent_id == 0 && is_crash(status);
   if (others_live && !daemon_crashed && (command.empty() || status == 0)) {
-    if (jobs_.is_server && is_crash(status) && WTERMSIG(status) != thread.group->signal_from_other)
+    if (jobs_.is_server && is_crash(status) &&
+        WTERMSIG(status) != thread.group->signal_from_other) {
       jobs_.step.crashes.push_back(thread.group->name + ", which " + exit_text(status));
+      jobs_.step.crash_signals.push_back(WTERMSIG(status));
+    }
     return;
   }
-  jobs_.step.state = Step::State::exited;
-  jobs_.step.reason = exit_text(status);
+  note_exit(status, jobs_.step);
   if (!jobs_.command.companions.empty() && !command.empty())
     jobs_.step.reason += " (" + command + ")";
 }

@@ -134,7 +134,7 @@ void InventedMachine::add_machine_calls(CallTable& table) {
   table.add({SYS_adjtimex, SYS_clock_adjtime}, [](Supervisor& self, Thread& thread) {
     const Address place = thread.argument(thread.call.call() == SYS_adjtimex ? 0 : 1);
     if (thread.read<timex>(place).modes != 0) {
-      self.jobs().report("adjusts the clock, which is not supported");
+      self.jobs().report_refusal("adjusts the clock, which is not supported");
       return thread.answer(-EPERM);
     }
     timex state{};
@@ -153,9 +153,13 @@ void InventedMachine::add_unsupported_calls(CallTable& table) {
   const Handler refuse = [](Supervisor& self, Thread& thread) {
     for (const auto& [number, name, error] : unsupported_calls) {
       if (number != thread.call.call()) continue;
-      self.jobs().report(std::string("calls ") + name + ", which " +
-                         (error == 0 ? "depends on the host" : "is not supported and fails"));
-      if (error != 0) thread.answer(-error);
+      if (error == 0) {
+        self.jobs().report(std::string("calls ") + name + ", which depends on the host");
+        continue;
+      }
+      self.jobs().report_refusal(std::string("calls ") + name +
+                                 ", which is not supported and fails");
+      thread.answer(-error);
     }
   };
   for (const UnsupportedCall& call : unsupported_calls) table.add({call.number}, refuse);

@@ -67,7 +67,12 @@ struct Step {
   std::optional<std::string> guest_ended = {};  // how the command of start_guest() has ended
   std::uint64_t calls = 0;                      // that were intercepted
   // What is missing but rarely missed. It is reported only as the likely cause of a failure.
+  // A call that was refused is both here and in `unmodelled`.
   std::set<std::string> gaps = {};
+  std::optional<int> exit_code = {};    // if the program has exited by itself
+  int exit_signal = 0;                  // if a signal has ended the program
+  std::vector<int> crash_signals = {};  // one for each of `crashes`
+  bool guest_succeeded = false;         // with `guest_ended`
 };
 
 // The destructor kills the program and every process that the program started.

@@ -121,7 +121,7 @@ void ProcessIds::translate_signal_records(Thread& thread, long size) const {
 void ProcessIds::wait_for_child(Thread& thread) {
   const bool is_waitid = thread.call.call() == SYS_waitid;
   if (is_waitid && (thread.argument(3) & (WSTOPPED | WCONTINUED)) != 0)
-    jobs_.report("calls waitid for stopped processes, which is not supported");
+    jobs_.report_refusal("calls waitid for stopped processes, which is not supported");
   for (const Thread& child : jobs_.threads) {
     std::optional<int>& status = child.group->unreported_status;
     if (is_waitid || !status || child.parent_id != thread.process_id) continue;

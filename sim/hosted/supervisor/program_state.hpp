@@ -58,6 +58,11 @@ struct ProgramState {
   void report(std::string unmodelled) {
     if (reported.insert(unmodelled).second) step.unmodelled.push_back(std::move(unmodelled));
   }
+  // For what the program cannot do here, and may therefore fail.
+  void report_refusal(const std::string& unmodelled) {
+    step.gaps.insert(unmodelled);
+    report(unmodelled);
+  }
 
   const Command command;
   const std::uint64_t seed;

@@ -64,8 +64,7 @@ class RealTimeProcess final : public Process {
     step.repeatable = false;
     const Duration used = cpu_time(id_);
     if (int status = 0; waitpid(id_, &status, WNOHANG) == id_) {
-      step.state = Step::State::exited;
-      step.reason = exit_text(status);
+      note_exit(status, step);
     } else if (used - used_when_responsive_ > cpu_limit_) {
       step.state = Step::State::stuck;
       step.reason = "computed for " + to_text(cpu_limit_) + " without reading its input";

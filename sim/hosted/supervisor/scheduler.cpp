@@ -165,7 +165,7 @@ int Scheduler::run_to_next_stop(Thread& thread, int signal) {
     case PTRACE_EVENT_EXEC: jobs_.lifecycle.on_exec(thread); break;
     case PTRACE_EVENT_STOP:
       if (WSTOPSIG(status) != SIGTRAP)
-        jobs_.report("was stopped by a signal other than SIGSTOP, which is not supported");
+        jobs_.report_refusal("was stopped by a signal other than SIGSTOP, which is not supported");
       break;
     default:
       if (WSTOPSIG(status) == SIGSEGV && jobs_.entropy.emulate_instruction(thread)) break;

@@ -140,7 +140,7 @@ void Timers::access_timer(Thread& thread, Timer::Kind kind, bool sets) {
     reset_timer_file(file, id);
     found->second.file = {thread.id, thread.int_argument(0)};
     if ((thread.argument(1) & TFD_TIMER_CANCEL_ON_SET) != 0)
-      jobs_.report("asks a timerfd to report jumps of the clock, which is not supported");
+      jobs_.report_refusal("asks a timerfd to report jumps of the clock, which is not supported");
   }
   thread.answer(0);
 }

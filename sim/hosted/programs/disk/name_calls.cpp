@@ -158,8 +158,8 @@ bool FileCalls::use_local_socket(Call& call, const Kind&) {
       locate(call, {}, {address.sun_path, strnlen(address.sun_path, sizeof address.sun_path)});
   const Place place = place_of(path);
   if (number == SYS_bind && place.folder == nullptr && !place.seen.empty()) {
-    call.report("binds a local socket to " + place.seen +
-                ", which is refused outside its folder and /tmp");
+    call.report_refusal("binds a local socket to " + place.seen +
+                        ", which is refused outside its folder and /tmp");
     return answer(call, -EACCES);
   }
   struct stat status {};

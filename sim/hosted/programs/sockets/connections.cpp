@@ -44,9 +44,9 @@ bool SocketRelay::create(Call& call) {
     // Tools such as ss then read the tables in /proc/net.
     const bool asks_for_sockets = family == AF_NETLINK && protocol == NETLINK_SOCK_DIAG;
     if (protocol != multipath_tcp && !asks_for_sockets)
-      call.report("asks for a socket of family " + std::to_string(family) + ", type " +
-                  std::to_string(type) + " and protocol " + std::to_string(protocol) +
-                  ", which is refused");
+      call.report_refusal("asks for a socket of family " + std::to_string(family) + ", type " +
+                          std::to_string(type) + " and protocol " + std::to_string(protocol) +
+                          ", which is refused");
     call.answer(-error);
   } else {
     const long descriptor = open_local_socket(call, flags);

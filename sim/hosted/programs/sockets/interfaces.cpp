@@ -119,7 +119,8 @@ std::vector<std::string> answer_netlink(supervisor::Call& call, std::string_view
     const bool is_known =
         type == RTM_GETLINK || (is_dump && (type == RTM_GETADDR || type == RTM_GETROUTE));
     if (!is_known)
-      call.report("sends a netlink request of type " + std::to_string(type) + ", which is refused");
+      call.report_refusal("sends a netlink request of type " + std::to_string(type) +
+                          ", which is refused");
     std::string items;
     for (const NetworkInterface& one : interfaces_of(own)) {
       if (is_known && (is_dump || link.ifi_index == one.index))
