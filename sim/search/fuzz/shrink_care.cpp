@@ -48,6 +48,11 @@ Json guarded(Json scenario) {
   return scenario;
 }
 
+// The message log checks "message lost" in every step, and more strictly after recovery.
+bool is_judged_after_recovery(const RuleSpec& rule) {
+  return rule.timing == RuleTiming::quiet || rule.name == "message lost";
+}
+
 }  // namespace
 
 bool claims_what_is_owed(const Json& scenario) {
@@ -63,9 +68,12 @@ bool claims_what_is_owed(const Json& scenario) {
 }
 
 bool rests_on_recovery(std::string_view rule) {
-  return rule == "recovery" || rule == "one coordinator" || rule == "highest coordinator" ||
-         rule == "lease never ends" || rule == "everyone knows" || rule == "message lost" ||
-         rule == "message twice" || rule == "logs differ";
+  if (has_timing(rule, RuleTiming::recovery)) return true;
+  return std::ranges::any_of(protocols(), [&](const Protocol& protocol) {
+    return std::ranges::any_of(protocol.format.rule_table, [&](const RuleSpec& row) {
+      return row.name == rule && is_judged_after_recovery(row);
+    });
+  });
 }
 
 bool rests_on_recovery(const Json& scenario, std::string_view rule) {
@@ -76,8 +84,11 @@ bool rests_on_recovery(const Json& scenario, std::string_view rule) {
     if (named != (format.program.empty() ? format.name : format.program)) continue;
     const auto& own = format.liveness_rules;
     if (std::find(own.begin(), own.end(), rule) != own.end()) return true;
-    if (format.definition != nullptr) return rule == "recovery";
+    if (has_timing(rule, RuleTiming::recovery)) return true;
+    if (const RuleSpec* const row = find_rule(format, rule)) return is_judged_after_recovery(*row);
+    if (format.definition != nullptr) return false;
   }
+  // A protocol without a table may have borrowed a rule's name from a built-in one.
   return rests_on_recovery(rule);
 }
 

@@ -97,6 +97,17 @@ TEST_CASE("a Lamport log keeps the bound after which it is judged, and gets no k
   CHECK(stripped(log, {RunEnd::Kind::violated, "message lost", "", ""}) == log);
 }
 
+TEST_CASE("the tables of rules say which rules rest on recovery") {
+  for (const char* rule : {"recovery", "one coordinator", "highest coordinator", "lease never ends",
+                           "everyone knows", "message lost", "message twice", "logs differ"})
+    CHECK(rests_on_recovery(rule));
+  CHECK_FALSE(rests_on_recovery("log matching"));
+  const Json shared{{"protocol", "one_leader"}};
+  for (const char* rule : {"recovery", "message lost", "leaders apart"})
+    CHECK(rests_on_recovery(shared, rule));
+  CHECK_FALSE(rests_on_recovery(shared, "stale read"));
+}
+
 TEST_CASE("a stale read: one partition, a write and a read or two are left") {
   const Json small = shrunk(file("stale_leader_answers"), "linearizability");
   CHECK(faults(small) == 1);
