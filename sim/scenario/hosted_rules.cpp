@@ -72,7 +72,9 @@ const RuleRows& server_rule_table() {
       {{"restart",
         liveness,
         "After the last fault, every server becomes ready again before it has exited three times.",
-        {"restart of a server"}},
+        {"restart of a server"},
+        RuleTiming::steps,
+        /*uses_deadline=*/true},
        by_pattern},
       {general_rule("internal check"), by_pattern}};
   return table;

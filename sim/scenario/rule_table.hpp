@@ -48,6 +48,9 @@ struct RuleSpec {
   std::string_view sentence;  // what holds unless the rule is violated
   RulePremise premise;
   RuleTiming timing = RuleTiming::steps;
+  // A part of the check waits for `expect.recovers_within`, although the timing does not say so.
+  // Shrinking then keeps that deadline.
+  bool uses_deadline = false;
 
   // Whether the signs of the premise decide if a run has checked the rule.
   [[nodiscard]] bool needs_signs() const {

@@ -36,7 +36,7 @@ RuleTable lamport_rule_table() {
       {"message lost", safety,
        "No acknowledged post is missing from a log after recovery, and a log shrinks only through "
        "retention.",
-       shown},
+       shown, RuleTiming::steps, /*uses_deadline=*/true},
       {"message twice", safety, "No post appears twice in a log.", shown, RuleTiming::quiet},
       {"logs differ", liveness,
        "After recovery, connected nodes have the same posts with the same timestamps.", shown,

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "sim/scenario/parse.hpp"
-#include "sim/scenario/program_files.hpp"
 #include "sim/scenario/write_json.hpp"
 #include "sim/search/fuzz/shrink.hpp"
 #include "sim/world/random_faults/owed.hpp"
@@ -48,9 +47,8 @@ Json guarded(Json scenario) {
   return scenario;
 }
 
-// The message log checks "message lost" in every step, and more strictly after recovery.
 bool is_judged_after_recovery(const RuleSpec& rule) {
-  return rule.timing == RuleTiming::quiet || rule.name == "message lost";
+  return rule.timing == RuleTiming::quiet || rule.uses_deadline;
 }
 
 }  // namespace
@@ -78,7 +76,6 @@ bool rests_on_recovery(std::string_view rule) {
 
 bool rests_on_recovery(const Json& scenario, std::string_view rule) {
   const std::string named = scenario.value("protocol", "");
-  if (named == programs_protocol_name) return rule == "recovery" || rule == "restart";
   for (const Protocol& protocol : protocols()) {
     const ProtocolFormat& format = protocol.format;
     if (named != (format.program.empty() ? format.name : format.program)) continue;
