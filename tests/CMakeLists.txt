@@ -61,7 +61,12 @@ foreach(folder ${folders})
   add_dependencies(sanitized core_${folder}_tests)
 endforeach()
 
+# The tests of campaigns need the whole program.
+room_tests(campaign_sources ${PROJECT_SOURCE_DIR}/sim/program/fuzz)
+unit_tests(sim.campaign HEADERS sim_test_headers LINKS lockstep_program SOURCES ${campaign_sources})
+add_dependencies(sanitized sim_campaign_tests)
 room_tests(sources ${PROJECT_SOURCE_DIR}/sim)
+list(REMOVE_ITEM sources ${campaign_sources})
 unit_tests(sim HEADERS sim_test_headers LINKS lockstep_results SOURCES ${sources})
 # The readers of bundles, without the rest of the program.
 target_sources(sim_tests PRIVATE ${PROJECT_SOURCE_DIR}/sim/program/bundle/archive.cpp ${PROJECT_SOURCE_DIR}/sim/program/bundle/contents.cpp)
@@ -87,7 +92,7 @@ room_tests(sources ${PROJECT_SOURCE_DIR}/support/allocator)
 unit_tests(allocator HEADERS core_test_headers LINKS lockstep_allocator SOURCES ${sources})
 room_tests(sources ${PROJECT_SOURCE_DIR}/support/command_line)
 unit_tests(command_line HEADERS sim_test_headers LINKS lockstep_command_line ${json} SOURCES ${sources})
-set_target_properties(sim_tests allocator_tests command_line_tests PROPERTIES LOCKSTEP_COMPUTES ON)
+set_target_properties(sim_tests sim_campaign_tests allocator_tests command_line_tests PROPERTIES LOCKSTEP_COMPUTES ON)
 
 if(LOCKSTEP_NODE)
   find_package(Boost 1.74 REQUIRED)

@@ -272,9 +272,9 @@ class Campaign {
     run_in_order(tasks, [&](std::size_t i, const WorkerAnswer& answer) {
       const Json told = told_in(answer);
       if (plan_.part != CampaignPlan::Part::seeds) (void)take_replay(runs[i], answer, told);
-      guided::Feedback feedback = feedback_in(answer, told);
+      const guided::Feedback feedback = feedback_in(answer, told);
       plan_.corpus->replayed_run(runs[i], states_reached(feedback));
-      if (feedback.can_be_continued()) scheduler_.resume(runs[i].pace, std::move(feedback));
+      if (feedback.can_be_continued()) scheduler_.resume(runs[i].pace, feedback);
     });
   }
 
@@ -376,13 +376,11 @@ class Campaign {
     if (answered) add(told);
     const guided::Feedback feedback = feedback_in(answer, told);
     const Json learnt = answered ? told.value("report", Json()) : Json();
-    const bool has_met_point = is_for_crash_point(run.recipe) && !learnt.is_null();
-    ++result_.strategy_runs[has_met_point ? learnt.value("strategy", "")
-                                          : strategy_of(plan_, run.recipe)];
-    if (has_met_point) result_.points_in_recoveries += learnt.at("points").get<std::uint64_t>();
+    if (is_for_crash_point(run.recipe) && !learnt.is_null())
+      result_.points_in_recoveries += learnt.at("points").get<std::uint64_t>();
     if (keeps_runs_ && !is_walk(run.recipe))
       plan_.corpus->offer({feedback.scenario, run.recipe.pace, states_reached(feedback)});
-    scheduler_.add(run.recipe, feedback, learnt);
+    ++result_.strategy_runs[scheduler_.add({run.recipe, feedback, learnt})];
     if (end.kind == RunEnd::Kind::undecided) {
       ++result_.undecided;
       if (!result_.first_undecided) {
@@ -432,7 +430,7 @@ class Campaign {
   bool ended_ = false;
   std::map<std::uint64_t, Run> runs_;  // by number, those that are open
   SharedStateSample shared_state_{protocol_named(plan_.protocol).format};
-  StrategyScheduler scheduler_{plan_};
+  StrategyScheduler scheduler_{all_strategies(plan_)};
   const bool keeps_runs_ = plan_.corpus != nullptr && has_dense_runs(plan_);
   std::map<std::uint64_t, WorkerAnswer> early_;  // by seed, waiting for those of lower seeds
 };

@@ -131,7 +131,7 @@ void read_strategies(const FuzzFlags& flags, CampaignPlan& plan) {
   find_misfits(plan);
   if (!plan.strategies.has(guided::Strategy::broad) && !has_dense_runs(plan) && !has_crash_points) {
     throw BadUsage("--without broad: the campaign has no dense runs either (" +
-                   obstacle_to(plan, "dense") + "); keep one of the two");
+                   obstacle_to_dense_runs(plan) + "); keep one of the two");
   }
   plan.strategies.only_walks = flags.walks;
   if (const std::string obstacle = obstacle_to_walks(plan); flags.walks && !obstacle.empty())
@@ -207,7 +207,7 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
   find_start_of_service(plan);
   if (!plan.strategies.has(guided::Strategy::broad) && !plan.crash_points) {
     throw BadUsage("--without broad: the campaign has no crash points either (" +
-                   obstacle_to(plan, crash_point_strategy) + "); omit the flag");
+                   obstacle_to_crash_points(plan) + "); omit the flag");
   }
   return plan;
 }

@@ -131,10 +131,11 @@ void find_misfits(CampaignPlan& plan) {
   trial.settings.attempts = 1000;
   const guided::Recipe recipe{.seed = 1, .method = guided::Recipe::Method::dense};
   for (const char* strategy : {"dense", walk::strategy_name}) {
-    if (!obstacle_to(plan, strategy).empty()) continue;
+    const bool walks = std::string_view(strategy) == walk::strategy_name;
+    if (!(walks ? obstacle_to_walks(plan) : obstacle_to_dense_runs(plan)).empty()) continue;
     const FaultModel model = fault_model_of(plan);
     try {
-      if (std::string_view(strategy) == walk::strategy_name) {
+      if (walks) {
         walk::try_start(walk_task(trial, model, recipe, strategies_of(plan)));
       } else {
         (void)scenario_of(trial, plainest_dense_recipe(model, recipe.seed));

@@ -1,5 +1,5 @@
-// Gives each seed of a campaign to one of the strategies that apply, and lets the strategies learn
-// from the results.
+// Offers each seed of a campaign to a list of strategies in turn, until one of them takes it, and
+// lets the strategies learn from the results.
 //
 // A recipe depends only on results that are a fixed number of seeds old. A campaign therefore runs
 // the same scenarios with any number of jobs.
@@ -7,68 +7,42 @@
 
 #include <cstdint>
 #include <deque>
-#include <optional>
+#include <memory>
+#include <string>
+#include <vector>
 
-#include "sim/program/fuzz/campaign.hpp"
-#include "sim/program/fuzz/crash_points.hpp"
-#include "sim/search/guided/guide.hpp"
-#include "sim/search/walk/walk_guide.hpp"
+#include "sim/program/fuzz/strategy.hpp"
 
 namespace lockstep::sim {
 
 class StrategyScheduler {
  public:
-  explicit StrategyScheduler(const CampaignPlan& plan);
+  // Leaves out the strategies that have an obstacle. REQUIRES: some other one takes each seed.
+  explicit StrategyScheduler(std::vector<std::unique_ptr<Strategy>> strategies);
 
-  // If false, add() does nothing, and the order of the results does not matter.
-  [[nodiscard]] bool learns() const { return dense_ || walks_ || crash_points_; }
+  // If false, the order of the results does not matter.
+  [[nodiscard]] bool learns() const;
   // Learns from a run of an earlier campaign. REQUIRES: no call of next() yet.
-  void resume(Duration pace, guided::Feedback feedback);
-  // False while the next recipe depends on a result that is missing.
+  void resume(Duration pace, const guided::Feedback& feedback);
+  // False while the next recipe may depend on a result that is missing.
   [[nodiscard]] bool ready() const;
   // REQUIRES: ready().
   [[nodiscard]] guided::Recipe next(std::uint64_t seed);
-  // Call this once for each recipe, in the order of next(). Walks and crash points have reports.
-  void add(const guided::Recipe& recipe, guided::Feedback feedback, Json report);
+  // Call this once for each recipe, in the order of next(). Returns the name of the run's kind.
+  std::string add(FinishedRun run);
 
  private:
-  struct Result {
-    guided::Recipe recipe;
-    guided::Feedback feedback;
-    Json report;
-  };
-  // Holds results back until they are old enough.
-  struct Backlog {
-    std::uint64_t issued = 0, learnt = 0;
-    std::deque<Result> recent;
+  // A strategy, and the results that are held back from it until they are old enough.
+  struct Entry {
+    std::unique_ptr<Strategy> strategy;
+    std::uint64_t offers = 0, learnt = 0;
+    std::deque<std::shared_ptr<const FinishedRun>> recent = {};
 
+    // The number of results that the strategy must have learnt before its next offer.
     [[nodiscard]] std::uint64_t needed() const;
-    [[nodiscard]] bool ready() const { return learnt + recent.size() >= needed(); }
-    [[nodiscard]] std::optional<Result> take_due();
-  };
-  struct Cost {
-    std::uint64_t runs = 0, steps = 0;
-
-    void add(const guided::Feedback& feedback);
-    [[nodiscard]] std::uint64_t mean() const { return runs == 0 ? 0 : steps / runs; }
-    // Setting up a run takes about as long as 50 steps.
-    [[nodiscard]] std::uint64_t with_setup() const { return 50 + (steps + 200) / (runs + 1); }
   };
 
-  [[nodiscard]] std::optional<guided::Recipe> next_walk(std::uint64_t seed);
-  [[nodiscard]] guided::Recipe next_for_servers(std::uint64_t seed);
-  [[nodiscard]] guided::Recipe next_dense_or_broad(std::uint64_t seed);
-  [[nodiscard]] bool chooses_walk(std::uint64_t seed, Dice& dice) const;
-  [[nodiscard]] bool chooses_broad(std::uint64_t seed, Dice& dice) const;
-
-  const CampaignPlan& plan_;
-  std::optional<guided::Guide> dense_;
-  std::optional<walk::WalkGuide> walks_;
-  std::optional<CrashPointOrder> crash_points_;
-  bool prefers_broad_ = false;
-  std::uint64_t walk_percent_ = 0;  // of all steps
-  Backlog all_runs_, other_runs_;   // the second one has no walks
-  Cost walk_cost_, other_cost_, broad_cost_, dense_cost_;
+  std::vector<Entry> entries_;
 };
 
 }  // namespace lockstep::sim

@@ -17,9 +17,9 @@ Guide::Guide(const hosted::Description& description, Strategies strategies)
       epochs_in_six_(description.service ? 4 : 2),
       strategies_(std::move(strategies)) {}
 
-void Guide::resume(Duration pace, Feedback feedback) {
+void Guide::resume(Duration pace, const Feedback& feedback) {
   resumed_ = true;
-  learn({.method = Recipe::Method::dense, .pace = pace}, std::move(feedback));
+  learn({.method = Recipe::Method::dense, .pace = pace}, feedback);
 }
 
 Recipe Guide::next(std::uint64_t seed, Dice& dice, bool is_warm) {
@@ -39,7 +39,7 @@ Recipe Guide::next(std::uint64_t seed, Dice& dice, bool is_warm) {
   return recipe;
 }
 
-void Guide::learn(const Recipe& recipe, Feedback feedback) {
+void Guide::learn(const Recipe& recipe, const Feedback& feedback) {
   ++runs_;
   if (recipe.method != Recipe::Method::broad) ++dense_runs_;
   learn_traits(feedback.observation.traits);
@@ -48,7 +48,7 @@ void Guide::learn(const Recipe& recipe, Feedback feedback) {
       ++timeouts_[timeout];
   }
   if (!strategies_.has(Strategy::feedback) || !feedback.can_be_continued()) return;
-  const auto scenario = std::make_shared<const std::string>(std::move(feedback.scenario));
+  const auto scenario = std::make_shared<const std::string>(feedback.scenario);
   const bool is_continued = recipe.method == Recipe::Method::continued;
   for (const auto& [hash, moment] : feedback.observation.situations) {
     if (is_continued && moment.at <= recipe.branch.at) continue;

@@ -31,8 +31,8 @@ class Guide {
   Guide(const hosted::Description& description, Strategies strategies);
 
   // Learns from a run of an earlier campaign, and ends the warm-up.
-  void resume(Duration pace, Feedback feedback);
-  void learn(const Recipe& recipe, Feedback feedback);
+  void resume(Duration pace, const Feedback& feedback);
+  void learn(const Recipe& recipe, const Feedback& feedback);
   // No run is continued during the campaign's warm-up.
   [[nodiscard]] Recipe next(std::uint64_t seed, Dice& dice, bool is_warm);
 
