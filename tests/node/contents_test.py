@@ -145,7 +145,8 @@ def check_normal_operation(program: pathlib.Path, ctl_program: pathlib.Path, fol
         fill(cluster)
         check(cluster.guard("guarded"), "a guarded value is written")
         stop(cluster, 2)
-        cluster.start(2, "--messages.keep_bytes", "2000")
+        # A message can only be compared while both members keep it, which must be for longer than a pass.
+        cluster.start(2, "--messages.keep_bytes", "30000")
         with steady_writes(cluster):
             slow = ask(cluster.api[3], "POST", "/v1/admin/faults", '{"disk_delay_ms":150}', BEARER)
             check(slow.status == 200, "member 3 lags", slow)
