@@ -203,7 +203,7 @@ add_library(lockstep_author INTERFACE)
 target_link_libraries(lockstep_author INTERFACE lockstep_sim)
 target_include_directories(lockstep_author INTERFACE $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/hosted/author>
                                                      $<INSTALL_INTERFACE:include/lockstep/sim/hosted/author>)
-add_library(lockstep_author_main STATIC cmd/main_author.cpp)
+add_library(lockstep_author_main STATIC cmd/main_author.cpp $<TARGET_OBJECTS:lockstep_allocator>)
 target_link_libraries(lockstep_author_main PUBLIC lockstep_program)
 compile_lightly(lockstep_author_main)
 target_precompile_headers(lockstep_author_main REUSE_FROM sim_headers)

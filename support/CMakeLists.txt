@@ -2,7 +2,7 @@ find_package(Boost 1.74 REQUIRED COMPONENTS program_options)
 find_package(fmt REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 
-# Only programs link the allocator, so users of our libraries keep their own operator new.
+# Only programs and the main() of an author's simulator link the allocator, so other users keep their operator new.
 add_library(lockstep_allocator OBJECT allocator/small_blocks.cpp)
 target_link_libraries(lockstep_allocator PUBLIC lockstep_flags)
 

@@ -49,13 +49,15 @@ struct Single {
 constinit thread_local std::array<Single, places> singles;
 constinit thread_local bool keeps_singles = false;
 
-void give_back(void* memory, std::size_t of_class) noexcept {
+[[gnu::noinline]] void release(void* memory) noexcept;
+
+[[gnu::always_inline]] inline void give_back(void* memory, std::size_t of_class) noexcept {
   if (of_class >= shelves.size()) {
     if (keeps_singles && of_class <= size_class(largest_single))
       memory = std::exchange(singles[of_class % places], {memory, of_class}).memory;
-    return std::free(memory);
+    return release(memory);
   }
-  if (shelves[of_class].room == 0) return std::free(memory);
+  if (shelves[of_class].room == 0) return release(memory);
   Shelf& shelf = shelves[of_class];
   --shelf.room;
   shelf.first = new (memory) Block{shelf.first};
@@ -80,18 +82,7 @@ bool wants_huge_pages = false;
 
 using namespace lockstep::allocator;  // the operators below must be global
 
-void lockstep::allocator::keep_small_blocks() {
-  for (std::size_t i = 1; i < shelves.size(); ++i) shelves[i].room = kept_bytes / bytes_of(i);
-  keeps_singles = true;
-}
-
-void lockstep::allocator::keep_freed_pages() {
-  mallopt(M_MMAP_THRESHOLD, mapped_from);
-  mallopt(M_TRIM_THRESHOLD, 256 << 20);
-  wants_huge_pages = true;
-}
-
-void* operator new(std::size_t size) {
+extern "C" void* lockstep_new(std::size_t size) {
   if (size <= largest) {
     Shelf& shelf = shelves[size_class(size)];
     if (Block* const block = shelf.first) {
@@ -109,13 +100,53 @@ void* operator new(std::size_t size) {
   return allocate(size);
 }
 
-void operator delete(void* memory, std::size_t size) noexcept {
-  if (memory != nullptr) give_back(memory, size_class(size));
+// The class that it is large enough for.
+extern "C" void lockstep_delete(void* memory) noexcept {
+  if (memory != nullptr) give_back(memory, (malloc_usable_size(memory) - 8) / step);
 }
 
-// The class that it is large enough for.
-void operator delete(void* memory) noexcept {
-  if (memory != nullptr) give_back(memory, (malloc_usable_size(memory) - 8) / step);
+// The operators are weak, so that a user's program may have its own.
+[[gnu::weak, gnu::alias("lockstep_new")]] void* operator new(std::size_t size);
+[[gnu::weak, gnu::alias("lockstep_delete")]] void operator delete(void* memory) noexcept;
+
+namespace lockstep::allocator {
+namespace {
+
+// Volatile, because the compiler assumes that two functions have different addresses.
+void* (*volatile const linked_new)(std::size_t) = ::operator new;
+void (*volatile const linked_delete)(void*) = ::operator delete;
+
+bool is_replaced() { return linked_new != lockstep_new || linked_delete != lockstep_delete; }
+
+void release(void* memory) noexcept {
+  linked_delete == lockstep_delete ? std::free(memory) : ::operator delete(memory);
+}
+
+}  // namespace
+}  // namespace lockstep::allocator
+
+void lockstep::allocator::keep_small_blocks() {
+  if (is_replaced()) return;
+  for (std::size_t i = 1; i < shelves.size(); ++i) shelves[i].room = kept_bytes / bytes_of(i);
+  keeps_singles = true;
+}
+
+void lockstep::allocator::keep_freed_pages() {
+  mallopt(M_MMAP_THRESHOLD, mapped_from);
+  mallopt(M_TRIM_THRESHOLD, 256 << 20);
+  wants_huge_pages = true;
+}
+
+[[gnu::weak]] void* operator new(std::size_t size, const std::nothrow_t&) noexcept {
+  try {
+    return ::operator new(size);
+  } catch (const std::bad_alloc&) {
+    return nullptr;
+  }
+}
+
+[[gnu::weak]] void operator delete(void* memory, std::size_t size) noexcept {
+  if (memory != nullptr) give_back(memory, size_class(size));
 }
 
 #endif

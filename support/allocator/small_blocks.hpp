@@ -9,15 +9,16 @@
 // each of them glibc walks a list of its free sizes, which is long where many logs share a heap.
 #pragma once
 
+// The functions are weak, and so null in a program that is linked without small_blocks.cpp.
 namespace lockstep::allocator {
 
 // From here on, in the calling thread, which lives as long as the process. Nothing with a
-// sanitizer.
-void keep_small_blocks();
+// sanitizer, or if the program has its own operator new.
+[[gnu::weak]] void keep_small_blocks();
 
 // For the simulator, in which each run needs the memory that the previous run freed: glibc keeps up
 // to 256 MiB of free heap instead of returning it to the kernel. Blocks of 32 MiB and more are
 // returned, and use huge pages. Call this before starting a thread.
-void keep_freed_pages();
+[[gnu::weak]] void keep_freed_pages();
 
 }  // namespace lockstep::allocator
