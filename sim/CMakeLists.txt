@@ -43,7 +43,7 @@ sim_part(sim_base FOLDERS base USES core_base sim_quantiles)
 target_link_libraries(lockstep_sim_stats PRIVATE xtensor)
 
 sim_part(sim_topology FOLDERS scenario/topology)
-sim_part(sim_scenario COLD FOLDERS scenario USES sim_base sim_topology)
+sim_part(sim_scenario FOLDERS scenario USES sim_base sim_topology)  # a campaign reads a scenario for each run
 target_link_libraries(lockstep_sim_scenario PRIVATE ZLIB::ZLIB)
 
 sim_part(sim_check_external FOLDERS check/external check/isolation check/maelstrom USES sim_check)
@@ -86,8 +86,8 @@ target_sources(lockstep_sim_hosted PRIVATE ${python_sources})
 set_source_files_properties(${python_sources} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 
 sim_part(sim_explore FOLDERS search/explore USES sim_hosted sim_search)
-sim_part(sim_walk COLD FOLDERS search/walk USES sim_guided)
-sim_part(sim_guided COLD FOLDERS search/guided USES sim_hosted sim_search)
+sim_part(sim_walk FOLDERS search/walk USES sim_guided)
+sim_part(sim_guided FOLDERS search/guided USES sim_hosted sim_search)
 sim_part(sim_search FOLDERS search USES sim_world sim_limits)
 
 # Only the whole program has the benchmarks. The replay of lockstepd's journals is cold, unlike its protocol.

@@ -24,7 +24,7 @@ bool is_digit(char c) { return c >= '0' && c <= '9'; }
 // Blanks as they are typed or pasted: the last two keep a number and its unit on one line.
 constexpr std::array<std::string_view, 4> blanks{" ", "\t", "\u00A0", "\u202F"};
 
-std::string_view trimmed(std::string_view text) {
+[[gnu::noinline]] std::string_view without_blanks(std::string_view text) {
   for (bool more = true; more;) {
     more = false;
     for (const std::string_view blank : blanks) {
@@ -38,11 +38,18 @@ std::string_view trimmed(std::string_view text) {
   return text;
 }
 
+std::string_view trimmed(std::string_view text) {
+  const auto is_visible = [](char c) { return c > ' ' && c <= '~'; };
+  if (text.starts_with(' ')) text.remove_prefix(1);
+  const bool is_trim = !text.empty() && is_visible(text.front()) && is_visible(text.back());
+  return is_trim ? text : without_blanks(text);
+}
+
 std::optional<std::int64_t> unit_of(std::string_view text) {
   text = trimmed(text);
   if (text == "\u00B5s" || text == "\u03BCs") text = "us";  // the sign for micro, and the letter mu
   for (const Unit& unit : units) {
-    if (unit.name == text) return unit.ns;
+    if (text.starts_with(unit.name.front()) && unit.name == text) return unit.ns;
   }
   return std::nullopt;
 }
@@ -57,7 +64,9 @@ std::string decimal(std::int64_t ns, const Unit& unit) {
       rest %= place;
     }
   }
-  return text + " " + std::string(unit.name);
+  text += ' ';
+  text += unit.name;
+  return text;
 }
 
 }  // namespace

@@ -240,8 +240,9 @@ const Definition* definition_of(const sim::Scenario& scenario) {
 std::string config_of(const sim::Scenario& scenario, NodeId node) {
   const auto own = scenario.servers.find(node);
   const bool differs = own != scenario.servers.end() && !own->second.config.empty();
-  const auto document =
-      sim::Document::from_text(scenario.file, differs ? own->second.config : scenario.config);
+  const std::string& text = differs ? own->second.config : scenario.config;
+  const auto document = text == "{}" ? sim::Document(scenario.file, sim::Json::object(), {})
+                                     : sim::Document::from_text(scenario.file, text);
   sim::Reader reader(document);
   return definition_of(scenario)->read_config(reader, scenario.nodes);
 }

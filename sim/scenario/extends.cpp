@@ -19,7 +19,7 @@ void merge_into(Json& json, Marks& marks, const Value& changes) {
   }
   for (const auto& [key, value] : changes.members()) {
     const auto place = static_cast<std::size_t>(std::distance(json.begin(), json.find(key)));
-    if (place == marks.children.size()) marks.children.emplace_back();
+    if (place >= marks.children.size()) marks.children.resize(place + 1);
     merge_into(json[key], marks.children[place], value);
   }
 }

@@ -4,33 +4,38 @@
 
 namespace lockstep::sim {
 
-std::vector<std::vector<Target>> target_lists(const FaultAction& action) {
-  using Lists = std::vector<std::vector<Target>>;
-  return std::visit(
-      []<class Action>(const Action& a) {
+static void for_each_target_list(const FaultAction& action, const auto& visit) {
+  std::visit(
+      [&]<class Action>(const Action& a) {
         if constexpr (requires { a.groups; }) {
-          return a.groups;
+          for (const std::vector<Target>& group : a.groups) visit(group);
         } else if constexpr (requires { a.from; }) {
-          return Lists{a.from, a.to};
-        } else if constexpr (requires { a.second; }) {
-          return Lists{a.who, a.second};
+          visit(a.from);
+          visit(a.to);
         } else if constexpr (requires { a.who; }) {
-          return Lists{a.who};
+          visit(a.who);
+          if constexpr (requires { a.second; }) visit(a.second);
         } else {
           static_assert(std::is_empty_v<Action>, "whom it hits stands in members of these names");
-          return Lists{};
         }
       },
       action);
 }
 
+std::vector<std::vector<Target>> target_lists(const FaultAction& action) {
+  std::vector<std::vector<Target>> lists;
+  lists.reserve(2);
+  for_each_target_list(action, [&](const std::vector<Target>& list) { lists.push_back(list); });
+  return lists;
+}
+
 std::vector<NodeId> copies_named(const FaultAction& action) {
   std::vector<NodeId> nodes;
-  for (const auto& list : target_lists(action)) {
+  for_each_target_list(action, [&](const std::vector<Target>& list) {
     for (const Target& target : list) {
       if (target.second) nodes.push_back(target.id);
     }
-  }
+  });
   return nodes;
 }
 

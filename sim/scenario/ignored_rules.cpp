@@ -38,10 +38,7 @@ std::string why_not_ignorable(const ProtocolFormat& format, const std::string& r
 
 std::vector<std::string> ignored_rules(const Scenario& scenario) {
   std::vector<std::string> rules;
-  if (scenario.resolved.find("ignore\"") == std::string::npos) return rules;
-  Json json = Json::parse(scenario.resolved);
-  for (const Json& item : json["expect"]["ignore"]) {
-    const auto rule = item.get<std::string>();
+  for (const std::string& rule : scenario.ignore) {
     auto matches = scenario.format ? rules_matching(*scenario.format, rule) : decltype(rules)();
     if (matches.empty()) matches.push_back(rule);
     rules.insert(rules.end(), matches.begin(), matches.end());

@@ -103,10 +103,11 @@ void read_protocol_parts(Reader& top, const ProtocolFormat& format, Scenario& sc
     format.judge_parts(config.value(), setup.value(), scenario.nodes);
 }
 
-Scenario read_resolved(const ParserTables& tables, const Document& document) {
-  Reader top(document);
+// `indent` is that of Scenario::resolved.
+Scenario read_resolved(const ParserTables& tables, const Value& whole, int indent) {
+  Reader top(whole);
   Scenario scenario;
-  scenario.file = document.name();
+  scenario.file = whole.file();
   const Value version = top.need("format");
   if (version.integer(0, std::numeric_limits<std::uint32_t>::max()) != 1)
     version.fail("format " + version.json().dump() + " is not known; write 1");
@@ -143,6 +144,9 @@ Scenario read_resolved(const ParserTables& tables, const Document& document) {
   require_processors_for_faults(top, scenario);
   scenario.doubled = read_doubled(top, scenario);
   scenario.expect = read_expect(top.object("expect"), scenario, context);
+  if (const auto ignore = top.object("expect").take("ignore")) {
+    for (const Value& rule : ignore->items()) scenario.ignore.push_back(rule.string());
+  }
   scenario.sweep = read_sweep(top.object("sweep"));
   scenario.sweep.twins = read_twins_sweep(top.object("sweep"), context);
   scenario.exploration = read_exploration(top, scenario, context);
@@ -155,15 +159,15 @@ Scenario read_resolved(const ParserTables& tables, const Document& document) {
       left->fail_at_key("is allowed only in a file that has its own 'extends' key; leave it out");
   }
   top.finish();
-  scenario.resolved = write_json(document.json(), 2);
+  scenario.resolved = write_json(whole.json(), indent);
   if (runs_programs(format)) programs_table.check(top.value(), scenario);
   return scenario;
 }
 
 Scenario read_scenario(const ParserTables& tables, const Document& document) {
   const bool shares = document.json().contains("values");
-  Scenario scenario =
-      shares ? read_resolved(tables, with_values(document)) : read_resolved(tables, document);
+  Scenario scenario = shares ? read_resolved(tables, Value(with_values(document)), 2)
+                             : read_resolved(tables, Value(document), 2);
   scenario.effective = shares ? document.json().dump(2) : scenario.resolved;
   return scenario;
 }
@@ -273,6 +277,21 @@ Scenario load_scenario(const ParserTables& tables, const std::string& path,
 Scenario parse_scenario(const ParserTables& tables, const std::string& name, std::string_view text,
                         const Overrides& overrides) {
   return read_whole(tables, Document::from_text(name, text), overrides);
+}
+
+Scenario read_generated(const ParserTables& tables, const std::string& name, const Json& json) {
+  try {
+    // The other keys that need a Document, `extends` and `without`, are errors here.
+    const auto expect = json.find("expect");
+    if (!json.contains("values") && !json.contains("sweep") &&
+        (expect == json.end() || !expect->contains("sweep"))) {
+      Scenario scenario = read_resolved(tables, Value(name, json), -1);
+      scenario.effective = scenario.resolved;
+      return scenario;
+    }
+  } catch (const ScenarioError&) {  // NOLINT(bugprone-empty-catch): the text gives a better error
+  }
+  return parse_scenario(tables, name, write_json(json), {});
 }
 
 std::vector<Overrides> sweep_points(const Sweep& sweep) {

@@ -82,7 +82,7 @@ std::vector<std::string> action_names(const ParseContext& context) {
 Tell read_request(const std::string& verb, const Value& value, const ParseContext& context) {
   const bool has_arguments = value.json().is_object();
   std::optional<Document> empty;
-  if (!has_arguments) empty = Document::from_text(value.file(), "{}");
+  if (!has_arguments) empty.emplace(value.file(), Json::object(), Marks());
   Reader reader = has_arguments ? value.object() : Reader(*empty);
   Tell tell{read_nodes(has_arguments ? reader.need("who") : value, context), verb};
   try {
@@ -217,8 +217,8 @@ Fault read_fault(Reader reader, ParseContext context, bool timed = true) {
   const auto lasts = reader.take("for");
   const std::string action = read_action(reader, context, fault);
   reader.finish();
-  if (timed && !reader.has("at") && !reader.has("every") && !reader.has("random") &&
-      !context.has_event)
+  if (timed && !context.has_event && !reader.has("at") && !reader.has("every") &&
+      !reader.has("random"))
     reader.fail("the fault has no time; add 'at', 'every', 'random' or 'when'");
   if (!can_hit_copies(fault.action) && !copies_named(fault.action).empty())
     reader.fail(action,

@@ -12,7 +12,7 @@ namespace {
 using Kind = Target::Kind;
 
 struct Word {
-  const char* name;
+  std::string_view name;
   Kind kind;
   bool role;  // only where the protocol has it
 };
@@ -28,7 +28,7 @@ constexpr Word words[] = {
 // "n3" as 3 where the letter is 'n'; 0 when it is not of that form.
 std::uint32_t number_after(char letter, const std::string& name) {
   if (name.size() < 2 || name[0] != letter || name[1] < '1' || name[1] > '9') return 0;
-  return text::parse_number<std::uint32_t>(name.substr(1)).value_or(0);
+  return text::parse_number<std::uint32_t>(std::string_view(name).substr(1)).value_or(0);
 }
 
 std::vector<std::string> known_targets(const ParseContext& context) {
@@ -39,14 +39,14 @@ std::vector<std::string> known_targets(const ParseContext& context) {
   }
   if (format.has_clients) known.push_back("c1");
   for (const Word& word : words) {
-    if (!word.role || has_role(format, word.name)) known.push_back(word.name);
+    if (!word.role || has_role(format, word.name)) known.emplace_back(word.name);
   }
   return known;
 }
 
 bool looks_numbered(const std::string& name, char letter) {
   return name.size() > 1 && name[0] == letter &&
-         name.find_first_not_of("0123456789", 1) == std::string::npos;
+         std::all_of(name.begin() + 1, name.end(), is_digit);
 }
 
 Target read_target(const Value& value, const ParseContext& context) {
@@ -180,8 +180,11 @@ void add_targets(const Value& value, const ParseContext& context, std::uint32_t 
 std::vector<Target> read_list(const Value& value, const ParseContext& context,
                               std::uint32_t clients) {
   std::vector<Target> targets;
-  for (const Value& item : value.json().is_array() ? value.items() : std::vector{value})
-    add_targets(item, context, clients, targets);
+  if (!value.json().is_array()) {
+    add_targets(value, context, clients, targets);
+  } else {
+    for (const Value& item : value.items()) add_targets(item, context, clients, targets);
+  }
   if (targets.empty()) value.fail("is empty; name at least one target");
   return targets;
 }

@@ -27,6 +27,7 @@ std::int64_t read_amount(const Value& value) {
 
 std::vector<const MessageFormat*> alterable_types(const ProtocolFormat& format) {
   std::vector<const MessageFormat*> types;
+  types.reserve(2 * format.messages.size());
   for (const MessageFormat& type : format.messages) types.push_back(&type);
   if (format.byzantine == nullptr) return types;
   for (const MessageFormat& type : format.byzantine->messages) types.push_back(&type);
@@ -57,7 +58,7 @@ class TreasonReader {
     if (treason_.kind == Deed::equivocate) read_equivocation();
     if (const auto sign = take_declared("sign")) treason_.sign = sign->boolean();
     reader_.finish();
-    return treason_;
+    return std::move(treason_);
   }
 
  private:
@@ -69,7 +70,7 @@ class TreasonReader {
     require_declaration(value, format_);
     treason_.needs_declaration = true;
   }
-  std::optional<Value> take_declared(const std::string& key) {
+  std::optional<Value> take_declared(std::string_view key) {
     if (format_.byzantine == nullptr && !reader_.has(key)) return std::nullopt;
     auto value = reader_.take(key);
     if (value) needs_declaration(*value);
@@ -133,8 +134,13 @@ class TreasonReader {
   void read_field() {
     const Value field = reader_.need("field");
     const std::string& message = treason_.as.empty() ? treason_.message : treason_.as;
-    const auto own = fields(message);
     treason_.field = field.string();
+    for (const MessageFormat* type : alterable_types(format_)) {
+      if ((message.empty() || type->name == message) &&
+          std::ranges::count(type->fields, treason_.field) > 0)
+        return;
+    }
+    const auto own = fields(message);
     if (std::binary_search(own.begin(), own.end(), treason_.field)) return;
     treason_.field = one_of(field, fields({}));
     if (std::binary_search(own.begin(), own.end(), treason_.field)) return;
@@ -171,7 +177,9 @@ class TreasonReader {
 
   void read_set(const Value& value) {
     const auto& json = value.json();
-    const bool huge = json.is_number_unsigned() && json.get<std::uint64_t>() > largest_amount;
+    const bool huge = json.is_number_unsigned()
+                          ? json.get<std::uint64_t>() > largest_amount
+                          : json.is_number_integer() && json.get<std::int64_t>() > largest_amount;
     treason_.set = true;
     if (format_.byzantine == nullptr || (json.is_number() && !huge)) {
       treason_.amount = read_amount(value);
@@ -216,7 +224,7 @@ Treason read_treason(Reader item, const ParseContext& context) {
   for (const Deed kind :
        {Deed::silent, Deed::lie, Deed::equivocate, Deed::replay, Deed::forge, Deed::collude}) {
     if (kind == Deed::collude && !context.format.byzantine && !item.has("collude")) continue;
-    const auto value = item.take(std::string(name_of(kind)));
+    const auto value = item.take(name_of(kind));
     if (!value) continue;
     if (found) value->fail_at_key("two behaviours in one entry; split it into two entries");
     found.emplace(kind, *value);

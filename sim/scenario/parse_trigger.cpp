@@ -1,6 +1,5 @@
 #include <algorithm>
 #include <charconv>
-#include <sstream>
 
 #include "sim/scenario/crash_points.hpp"
 #include "sim/scenario/parse_parts.hpp"
@@ -12,8 +11,13 @@ namespace lockstep::sim {
 
 std::vector<std::string> words_of(const std::string& text) {
   std::vector<std::string> found;
-  std::istringstream stream(text);
-  for (std::string word; stream >> word;) found.push_back(word);
+  found.reserve(4);
+  const auto is_blank = [](char c) { return c == ' ' || (c >= '\t' && c <= '\r'); };
+  for (auto end = text.begin(); end != text.end();) {
+    const auto start = std::find_if_not(end, text.end(), is_blank);
+    end = std::find_if(start, text.end(), is_blank);
+    if (start != end) found.emplace_back(start, end);
+  }
   return found;
 }
 
@@ -26,11 +30,11 @@ void require_role(const std::string& role, const Value& place, const ProtocolFor
 }
 
 void require_message(const std::string& kind, const Value& place, const ProtocolFormat& format) {
+  if (std::ranges::count(format.messages, kind, &MessageFormat::name) > 0) return;
   std::vector<std::string> known;
   for (const MessageFormat& message : format.messages) known.push_back(message.name);
-  if (std::find(known.begin(), known.end(), kind) == known.end())
-    place.fail(in_quotes(kind) + " is not a message type of " + format.name + "; " +
-               suggestion(kind, known));
+  place.fail(in_quotes(kind) + " is not a message type of " + format.name + "; " +
+             suggestion(kind, known));
 }
 
 // Whole programs report their own events as kinds of messages. Returns false for other events.
@@ -63,7 +67,7 @@ static bool translate_crash_point(const Value& value, std::vector<std::string>& 
 
 Trigger read_trigger(const Value& value, const ParseContext& context) {
   using enum Trigger::Kind;
-  const std::vector<std::string> verbs{"becomes", "sends", "receives", "commits", "starts"};
+  static const std::vector<std::string> verbs{"becomes", "sends", "receives", "commits", "starts"};
   Trigger trigger;
   trigger.text = value.string();
   std::vector<std::string> said = words_of(trigger.text);

@@ -28,6 +28,8 @@ struct ParserTables {
                                      const Overrides& overrides);
 [[nodiscard]] Scenario parse_scenario(const ParserTables& tables, const std::string& name,
                                       std::string_view text, const Overrides& overrides);
+[[nodiscard]] Scenario read_generated(const ParserTables& tables, const std::string& name,
+                                      const Json& json);
 [[nodiscard]] Scenario scenario_at(const ParserTables& tables, const Scenario& scenario,
                                    const Overrides& point);
 [[nodiscard]] std::vector<NamedFile> files_named_by(const ParserTables& tables,

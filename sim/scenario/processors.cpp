@@ -81,8 +81,9 @@ Processors::Override read_hardware(Reader& reader) {
 
 std::shared_ptr<const Processors> read_processors(Reader& top, const ParseContext& context) {
   const bool present = top.has("processors");
-  auto processors = std::make_shared<Processors>();
   Reader reader = top.object("processors");
+  if (!present && !top.has("servers")) return nullptr;
+  auto processors = std::make_shared<Processors>();
   if (const auto name = reader.take("costs")) processors->costs = load_costs(*name, context.format);
   read_costs(reader, context.format, processors->costs);
   const Processors::Override hardware = read_hardware(reader);

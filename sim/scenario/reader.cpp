@@ -4,6 +4,7 @@
 #include <cmath>
 #include <string_view>
 
+#include "core/base/check.hpp"
 #include "core/text/parse_number.hpp"
 #include "sim/scenario/hints.hpp"
 #include "sim/scenario/suggest.hpp"
@@ -47,6 +48,7 @@ bool same_word(std::string_view a, std::string_view b) {
 // 5 is also written 5.0, 5e0 and "5".
 std::optional<std::uint64_t> whole_number(const Json& json) {
   if (json.is_number_unsigned()) return json.get<std::uint64_t>();
+  if (json.is_number_integer() && json.get<std::int64_t>() >= 0) return json.get<std::uint64_t>();
   if (json.is_number_float()) {
     constexpr double exact = 9007199254740992;  // doubles below hold every whole number
     const double number = json.get<double>();
@@ -57,17 +59,31 @@ std::optional<std::uint64_t> whole_number(const Json& json) {
   return text::parse_number<std::uint64_t>(plain(json.get_ref<const std::string&>()));
 }
 
-// Most keys differ in their length or first letter, which saves the call of memcmp().
-[[gnu::always_inline]] inline bool is_same_key(const std::string& a, const std::string& b) {
-  return a.size() == b.size() && a[0] == b[0] && a == b;
+std::string join_paths(const std::string& outer, const std::string& inner) {
+  return outer + (outer.empty() || inner.empty() || inner.starts_with('[') ? "" : ".") + inner;
 }
 
-bool has_key_among(const std::vector<std::string>& keys, const std::string& key) {
-  for (const std::string& one : keys) {
-    if (is_same_key(one, key)) return true;
+// Finds the path from `json` down to `wanted`, if that is within it.
+bool find_path(const Json& json, const Json* wanted, std::string& path) {
+  if (&json == wanted) return true;
+  if (!json.is_structured()) return false;
+  std::size_t index = 0;
+  for (auto member = json.begin(); member != json.end(); ++member, ++index) {
+    std::string below;
+    if (!find_path(*member, wanted, below)) continue;
+    path = join_paths(json.is_object() ? join_path("", member.key()) : join_path("", index), below);
+    return true;
   }
   return false;
 }
+
+[[gnu::noinline]] void add_once(std::string_view key, std::vector<std::string>& keys) {
+  if (keys.empty()) keys.reserve(16);
+  if (std::ranges::find(keys, key) == keys.end()) keys.emplace_back(key);
+}
+
+// Of all values that were built in memory.
+const Marks no_marks;
 
 const Json& empty_object() {
   static const Json empty = Json::object();
@@ -76,16 +92,35 @@ const Json& empty_object() {
 
 }  // namespace
 
-Value::Value(const Document& document)
-    : Value(&document.name(), &document.json(), &document.marks(), "") {}
+Value::Value(const Document& document) : Value(document.name(), document.json()) {
+  marks_ = &document.marks();
+}
+
+Value::Value(const std::string& name, const Json& json)
+    : file_(&name), root_(&json), json_(&json), marks_(&no_marks), anchor_(nullptr) {}
+
+Value::Value(const Value& around, const Json& json, std::size_t index)
+    : file_(around.file_),
+      root_(around.root_),
+      json_(&json),
+      marks_(index < around.marks_->children.size() ? &around.marks_->children[index]
+                                                    : around.marks_),
+      anchor_(&json) {}
+
+const std::string& Value::path() const {
+  if (anchor_ == nullptr) return path_;
+  std::string outer;
+  check(find_path(*root_, std::exchange(anchor_, nullptr), outer), "a value is in its document");
+  return path_ = join_paths(outer, path_);
+}
 
 void Value::fail(const std::string& message) const {
-  throw ScenarioError(marks_->file ? *marks_->file : *file_, marks_->value, path_,
+  throw ScenarioError(marks_->file ? *marks_->file : *file_, marks_->value, path(),
                       message + (marks_->overridden ? " (set by --set)" : ""));
 }
 
 void Value::fail_at_key(const std::string& message) const {
-  throw ScenarioError(marks_->file ? *marks_->file : *file_, marks_->key, path_,
+  throw ScenarioError(marks_->file ? *marks_->file : *file_, marks_->key, path(),
                       message + (marks_->overridden ? " (set by --set)" : ""));
 }
 
@@ -142,7 +177,9 @@ constexpr const char* a_duration = "a duration in ns, us, ms, s, min or h";
 }  // namespace
 
 Duration Value::duration() const {
-  const auto duration = parse_duration(text(Dimension::duration, a_duration, "150 ms"));
+  const auto* const written = json_->get_ptr<const std::string*>();
+  auto duration = written != nullptr ? parse_duration(*written) : std::nullopt;
+  if (!duration) duration = parse_duration(text(Dimension::duration, a_duration, "150 ms"));
   if (!duration) fail_text(Dimension::duration, a_duration, "150 ms");
   check_length(*duration);
   return *duration;
@@ -244,17 +281,17 @@ std::vector<Value> Value::items() const {
   if (!json_->is_array()) fail(std::string("expected a list [ … ], not ") + kind_of(*json_));
   std::vector<Value> values;
   values.reserve(json_->size());
-  for (std::size_t i = 0; i < json_->size(); ++i)
-    values.push_back(Value(file_, &(*json_)[i], &marks_->children[i], join_path(path_, i)));
+  for (const Json& item : *json_->get_ptr<const Json::array_t*>())
+    values.push_back(Value(*this, item, values.size()));
   return values;
 }
 
 std::vector<std::pair<std::string, Value>> Value::members() const {
   if (!json_->is_object()) fail(std::string("expected an object { … }, not ") + kind_of(*json_));
   std::vector<std::pair<std::string, Value>> values;
-  std::size_t i = 0;
-  for (const auto& [key, member] : json_->items())
-    values.emplace_back(key, Value(file_, &member, &marks_->children[i++], join_path(path_, key)));
+  values.reserve(json_->size());
+  for (const auto& [key, member] : *json_->get_ptr<const Json::object_t*>())
+    values.emplace_back(key, Value(*this, member, values.size()));
   return values;
 }
 
@@ -265,109 +302,121 @@ Reader::Reader(const Document& document) : Reader(Value(document)) {}
 Reader::Reader(Value object) : value_(std::move(object)) {
   if (!value_.json_->is_object())
     value_.fail(std::string("expected an object { … }, not ") + kind_of(*value_.json_));
+  if (!members().empty()) is_taken_.resize(members().size());
 }
 
-std::optional<Value> Reader::find(const std::string& key) const {
+const Json::object_t& Reader::members() const {
+  return *value_.json_->get_ptr<const Json::object_t*>();
+}
+
+std::size_t Reader::index_of(std::string_view key) const {
   std::size_t index = 0;
-  for (const auto& [name, member] : *value_.json_->get_ptr<const Json::object_t*>()) {
-    if (is_same_key(name, key))
-      return Value(value_.file_, &member, &value_.marks_->children[index],
-                   join_path(value_.path_, key));
+  for (const auto& [name, member] : members()) {
+    // Most keys differ in their length or first letter, which saves the call of memcmp().
+    if (name.size() == key.size() && (key.empty() || name[0] == key[0]) && name == key)
+      return index;
     ++index;
   }
-  return std::nullopt;
+  return std::string::npos;
 }
 
-bool Reader::has(const std::string& key) const { return value_.json_->contains(key); }
+Value Reader::member(std::size_t index) const {
+  return {value_, members().data()[index].second, index};
+}
+
+bool Reader::has(std::string_view key) const { return index_of(key) != std::string::npos; }
 
 const std::string* Reader::last_key() const {
   const std::string* last = nullptr;
-  for (const auto& [key, member] : value_.json_->get_ref<const Json::object_t&>()) {
-    if (has_key_among(taken_, key)) continue;
+  for (std::size_t i = 0; i < is_taken_.size(); ++i) {
+    if (is_taken_[i] != 0) continue;
     if (last != nullptr) return nullptr;
-    last = &key;
+    last = &members().data()[i].first;
   }
   return last;
 }
 
-std::optional<Value> Reader::take(const std::string& key) {
-  if (taken_.empty()) taken_.reserve(16);
-  if (!has_key_among(taken_, key)) taken_.push_back(key);
-  return find(key);
+std::optional<Value> Reader::take(std::string_view key) {
+  if (value_.marks_ != &no_marks) add_once(key, known_);
+  const std::size_t index = index_of(key);
+  if (index == std::string::npos) return std::nullopt;
+  is_taken_[index] = 1;
+  return member(index);
 }
 
-Value Reader::need(const std::string& key) {
+Value Reader::need(std::string_view key) {
   auto value = take(key);
   if (value) return *std::move(value);
   for (const auto& [name, member] : value_.members()) {
-    if (nearest(name, {key}) == key)  // misspelt is likelier than missing
-      member.fail_at_key("unknown key " + in_quotes(name) + "; did you mean '" + key + "'?");
+    if (nearest(name, {std::string(key)}) == key)  // misspelt is likelier than missing
+      member.fail_at_key("unknown key " + in_quotes(name) + "; did you mean '" + std::string(key) +
+                         "'?");
   }
-  fail("the key '" + key + "' is missing; add it");
+  fail("the key '" + std::string(key) + "' is missing; add it");
 }
 
-Reader Reader::object(const std::string& key) {
-  const auto value = take(key);
-  if (value) return value->object();
-  return Reader(Value(value_.file_, &empty_object(), value_.marks_, join_path(value_.path_, key)));
+Reader Reader::object(std::string_view key) {
+  if (auto value = take(key)) return Reader(*std::move(value));
+  Value absent = value_;
+  absent.json_ = &empty_object();
+  absent.path_ = join_path(absent.path_, key);
+  return Reader(std::move(absent));
 }
 
-std::string Reader::string(const std::string& key, std::string otherwise) {
+std::string Reader::string(std::string_view key, std::string otherwise) {
   const auto value = take(key);
   return value ? value->string() : std::move(otherwise);
 }
-bool Reader::boolean(const std::string& key, bool otherwise) {
+bool Reader::boolean(std::string_view key, bool otherwise) {
   const auto value = take(key);
   return value ? value->boolean() : otherwise;
 }
-std::uint64_t Reader::integer(const std::string& key, std::uint64_t otherwise, std::uint64_t least,
+std::uint64_t Reader::integer(std::string_view key, std::uint64_t otherwise, std::uint64_t least,
                               std::uint64_t most) {
   const auto value = take(key);
   return value ? value->integer(least, most) : otherwise;
 }
-Duration Reader::duration(const std::string& key, Duration otherwise) {
+Duration Reader::duration(std::string_view key, Duration otherwise) {
   const auto value = take(key);
   return value ? value->duration() : otherwise;
 }
-Duration Reader::positive_duration(const std::string& key, Duration otherwise) {
+Duration Reader::positive_duration(std::string_view key, Duration otherwise) {
   const auto value = take(key);
   return value ? value->positive_duration() : otherwise;
 }
-DurationRange Reader::range(const std::string& key, DurationRange otherwise) {
+DurationRange Reader::range(std::string_view key, DurationRange otherwise) {
   const auto value = take(key);
   return value ? value->range() : otherwise;
 }
-Ratio Reader::ratio(const std::string& key, Ratio otherwise) {
+Ratio Reader::ratio(std::string_view key, Ratio otherwise) {
   const auto value = take(key);
   return value ? value->ratio() : otherwise;
 }
-std::uint64_t Reader::size(const std::string& key, std::uint64_t otherwise) {
+std::uint64_t Reader::size(std::string_view key, std::uint64_t otherwise) {
   const auto value = take(key);
   return value ? value->size() : otherwise;
 }
-Latency Reader::latency(const std::string& key, Latency otherwise) {
+Latency Reader::latency(std::string_view key, Latency otherwise) {
   const auto value = take(key);
   return value ? value->latency() : otherwise;
 }
-std::size_t Reader::choice(const std::string& key, const std::vector<std::string>& words,
+std::size_t Reader::choice(std::string_view key, const std::vector<std::string>& words,
                            std::size_t otherwise) {
   const auto value = take(key);
   return value ? value->choice(words) : otherwise;
 }
 
 void Reader::finish() const {
-  std::size_t i = 0;
-  for (const auto& [key, member] : value_.json_->get_ref<const Json::object_t&>()) {
-    const std::size_t index = i++;
-    if (has_key_among(taken_, key)) continue;
-    Value(value_.file_, &member, &value_.marks_->children[index], join_path(value_.path_, key))
-        .fail_at_key("unknown key " + in_quotes(key) + "; " + suggestion(key, taken_));
+  for (std::size_t i = 0; i < is_taken_.size(); ++i) {
+    if (is_taken_[i] != 0) continue;
+    const std::string& key = members().data()[i].first;
+    member(i).fail_at_key("unknown key " + in_quotes(key) + "; " + suggestion(key, known_));
   }
 }
 
-void Reader::fail(const std::string& key, const std::string& message) const {
-  const auto value = find(key);
-  if (value) value->fail(message);
+void Reader::fail(std::string_view key, const std::string& message) const {
+  if (const std::size_t index = index_of(key); index != std::string::npos)
+    member(index).fail(message);
   value_.fail(message);
 }
 

@@ -10,6 +10,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -28,13 +29,16 @@ class Value {
  public:
   // The document outlives its values.
   explicit Value(const Document& document);
+  // JSON that was built in memory, and outlives its values, as the name does. Its errors have no
+  // positions and suggest no keys.
+  Value(const std::string& name, const Json& json);
 
   [[noreturn]] void fail(const std::string& message) const;
   [[noreturn]] void fail_at_key(const std::string& message) const;
 
   [[nodiscard]] const Json& json() const { return *json_; }
   [[nodiscard]] const Marks& marks() const { return *marks_; }
-  [[nodiscard]] const std::string& path() const { return path_; }
+  [[nodiscard]] const std::string& path() const;  // searches the document, so it is slow
   [[nodiscard]] const std::string& file() const { return *file_; }
 
   [[nodiscard]] std::string string() const;
@@ -58,8 +62,7 @@ class Value {
 
  private:
   friend class Reader;
-  Value(const std::string* file, const Json* json, const Marks* marks, std::string path)
-      : file_(file), json_(json), marks_(marks), path_(std::move(path)) {}
+  Value(const Value& around, const Json& json, std::size_t index);
   // The text with plain blanks and none around it, or an error that says what was wanted: "a
   // duration", "150 ms".
   [[nodiscard]] std::string text(Dimension quantity, const char* what, const char* example) const;
@@ -67,9 +70,12 @@ class Value {
   void check_length(Duration duration) const;
 
   const std::string* file_;
+  const Json* root_;
   const Json* json_;
   const Marks* marks_;
-  std::string path_;
+  // The path is that of `anchor_` in the document, and then `path_`. Without an anchor it is whole.
+  mutable const Json* anchor_;
+  mutable std::string path_;
 };
 
 class Reader {
@@ -77,40 +83,43 @@ class Reader {
   explicit Reader(const Document& document);  // the top level
   explicit Reader(Value object);              // refuses what is not an object
 
-  [[nodiscard]] bool has(const std::string& key) const;
+  [[nodiscard]] bool has(std::string_view key) const;
   // The one key that nobody has taken. Null if there is none, or more than one.
   [[nodiscard]] const std::string* last_key() const;
   // Takes the key: finish() then knows it. Nothing when it is absent.
-  std::optional<Value> take(const std::string& key);
-  Value need(const std::string& key);  // refuses its absence
+  std::optional<Value> take(std::string_view key);
+  Value need(std::string_view key);  // refuses its absence
   // An absent object reads as an empty one.
-  Reader object(const std::string& key);
+  Reader object(std::string_view key);
 
-  std::string string(const std::string& key, std::string otherwise);
-  bool boolean(const std::string& key, bool otherwise);
-  std::uint64_t integer(const std::string& key, std::uint64_t otherwise, std::uint64_t least,
+  std::string string(std::string_view key, std::string otherwise);
+  bool boolean(std::string_view key, bool otherwise);
+  std::uint64_t integer(std::string_view key, std::uint64_t otherwise, std::uint64_t least,
                         std::uint64_t most);
-  Duration duration(const std::string& key, Duration otherwise);
-  Duration positive_duration(const std::string& key, Duration otherwise);
-  DurationRange range(const std::string& key, DurationRange otherwise);
-  Ratio ratio(const std::string& key, Ratio otherwise);
-  std::uint64_t size(const std::string& key, std::uint64_t otherwise);
-  Latency latency(const std::string& key, Latency otherwise);
-  std::size_t choice(const std::string& key, const std::vector<std::string>& words,
+  Duration duration(std::string_view key, Duration otherwise);
+  Duration positive_duration(std::string_view key, Duration otherwise);
+  DurationRange range(std::string_view key, DurationRange otherwise);
+  Ratio ratio(std::string_view key, Ratio otherwise);
+  std::uint64_t size(std::string_view key, std::uint64_t otherwise);
+  Latency latency(std::string_view key, Latency otherwise);
+  std::size_t choice(std::string_view key, const std::vector<std::string>& words,
                      std::size_t otherwise);
 
   // The first key that nobody has taken is refused with the nearest one that was.
   void finish() const;
   // An error at the object, or at one of its members where that is there.
   [[noreturn]] void fail(const std::string& message) const { value_.fail(message); }
-  [[noreturn]] void fail(const std::string& key, const std::string& message) const;
+  [[noreturn]] void fail(std::string_view key, const std::string& message) const;
   [[nodiscard]] const Value& value() const { return value_; }
 
  private:
-  [[nodiscard]] std::optional<Value> find(const std::string& key) const;
+  [[nodiscard]] const Json::object_t& members() const;
+  [[nodiscard]] std::size_t index_of(std::string_view key) const;  // npos if it is absent
+  [[nodiscard]] Value member(std::size_t index) const;
 
   Value value_;
-  std::vector<std::string> taken_;
+  std::string is_taken_;            // a flag for each member; few objects need an allocation
+  std::vector<std::string> known_;  // the keys that were asked for, to suggest one
 };
 
 }  // namespace lockstep::sim

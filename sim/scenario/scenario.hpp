@@ -220,6 +220,7 @@ struct Scenario {
   std::shared_ptr<const FaultLimits> limits = {};  // fault_limits.hpp; may be null
   // Set only by hosted::with_final_phase(): the original end, and the time of the final reads.
   std::optional<Instant> final_phase = {}, final_reads = {};
+  std::vector<std::string> ignore = {};  // `expect.ignore` as written; see ignored_rules()
 };
 
 // The scenario as a node sees it that has a config of its own.

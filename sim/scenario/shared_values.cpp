@@ -21,12 +21,12 @@ class Substitution {
   }
 
   // `json` and `marks` are copies of those of `place`.
-  void apply(const Value& place, Json& json, Marks& marks) {
+  void apply(const Value& place, Json& json, Marks& marks, bool is_top = false) {
     std::size_t i = 0;
     if (json.is_object()) {
       for (const auto& [key, member] : place.members()) {
         Marks& its_marks = marks.children[i++];
-        if (member.path() != "sweep") apply(member, json[key], its_marks);
+        if (!is_top || key != "sweep") apply(member, json[key], its_marks);
       }
     } else if (json.is_array()) {
       for (const Value& item : place.items()) {
@@ -82,7 +82,7 @@ class Substitution {
 Document with_values(const Document& document) {
   Json json = document.json();
   Marks marks = document.marks();
-  Substitution(Reader(document).need("values")).apply(Value(document), json, marks);
+  Substitution(Reader(document).need("values")).apply(Value(document), json, marks, true);
   Document whole(document.name(), std::move(json), std::move(marks));
   whole.erase("values");
   return whole;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <utility>
 
@@ -21,7 +22,7 @@ class JsonTextWriter {
       case Json::value_t::number_unsigned: return number(json.get<std::uint64_t>());
       case Json::value_t::number_integer: return number(json.get<std::int64_t>());
       case Json::value_t::boolean: append(json.get<bool>() ? "true" : "false"); return;
-      default: append(json.dump());
+      default: append_dump(json);
     }
   }
 
@@ -38,6 +39,11 @@ class JsonTextWriter {
   }
   [[gnu::always_inline]] void append(char c) { *extend(1) = c; }
   void append(std::string_view part) { part.copy(extend(part.size()), part.size()); }
+
+  template <class T>
+  [[gnu::noinline]] void append_dump(const T& value) {
+    append(Json(value).dump());
+  }
 
   void object(const Json::object_t& members, int depth) {
     char before = '{';
@@ -66,13 +72,18 @@ class JsonTextWriter {
     append(']');
   }
 
-  void string(const std::string& value) {
+  [[gnu::always_inline]] void string(const std::string& value) {
+    static constexpr auto is_plain = [] {
+      std::array<bool, 256> table{};
+      for (std::size_t c = ' '; c <= '~'; ++c) table[c] = c != '"' && c != '\\';
+      return table;
+    }();
     char* out = extend(value.size() + 2);
     *out++ = '"';
     for (const char c : value) {
-      if (c < ' ' || c > '~' || c == '"' || c == '\\') {
+      if (!is_plain[static_cast<unsigned char>(c)]) [[unlikely]] {
         size_ -= value.size() + 2;
-        return append(Json(value).dump());
+        return append_dump(value);
       }
       *out++ = c;
     }
@@ -84,8 +95,10 @@ class JsonTextWriter {
     append({digits.data(), digits.size()});
   }
 
-  void new_line(int depth) {
-    if (indent_ < 0) return;
+  [[gnu::always_inline]] void new_line(int depth) {
+    if (indent_ >= 0) indented_line(depth);
+  }
+  [[gnu::noinline]] void indented_line(int depth) {
     append('\n');
     const auto blanks = static_cast<std::size_t>(depth * indent_);
     std::fill_n(extend(blanks), blanks, ' ');

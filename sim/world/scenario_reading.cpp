@@ -1,5 +1,6 @@
 // Calls the parser with the registered protocols and with all kinds of faults.
 #include "sim/scenario/format_lookup.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parser_tables.hpp"
@@ -23,6 +24,10 @@ Scenario load_scenario(const std::string& path, const Overrides& overrides) {
 Scenario parse_scenario(const std::string& name, std::string_view text,
                         const Overrides& overrides) {
   return parse_scenario(parser_tables(), name, text, overrides);
+}
+
+Scenario read_generated(const std::string& name, const Json& json) {
+  return read_generated(parser_tables(), name, json);
 }
 
 Scenario scenario_at(const Scenario& scenario, const Overrides& point) {

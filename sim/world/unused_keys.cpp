@@ -85,8 +85,8 @@ void warn_of_unused_keys(const Scenario& scenario, Remarks& remarks) {
     return scenario.resolved.find(key) != std::string::npos;
   };
   const bool may_lack_clients = scenario.workload.clients == 0 &&
-                                !takes_file_workload(*scenario.format) && mentions("\"workload\"");
-  if (!may_lack_clients && !mentions("\"topology\"")) return;
+                                !takes_file_workload(*scenario.format) && mentions("workload\"");
+  if (!may_lack_clients && !mentions("topology\"")) return;
   const Json written = Json::parse(scenario.resolved);
   if (may_lack_clients) warn_of_workload_keys(written.value("workload", Json()), remarks);
   warn_of_topology_keys(written.value("topology", Json()), "topology", remarks);

@@ -7,6 +7,7 @@
 #include "core/base/random.hpp"
 #include "sim/hosted/administration/requests.hpp"
 #include "sim/scenario/fault_bound.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
 #include "sim/world/random_faults/owed.hpp"
@@ -102,8 +103,8 @@ bool adds_too_many_traitors(const Json& scenario, const Overrides& overrides) {
 
 Json with_adapted_deadlines(Json changed, const Json& original) {
   if (changed == original) return changed;
-  const Scenario before = parse_scenario(generated_name, original.dump());
-  const Scenario after = parse_scenario(generated_name, changed.dump());
+  const Scenario before = read_generated(generated_name, original);
+  const Scenario after = read_generated(generated_name, changed);
   for (const Deadline& deadline : liveness_deadlines)
     adapt_deadline(changed, deadline, before, after, {});
   return changed;
@@ -119,7 +120,7 @@ Json CampaignSettings::apply(Json scenario) const {
   if (!overrides.empty()) {
     const std::string text = scenario.dump();
     const Scenario after = parse_scenario(generated_name, text, overrides);
-    const Scenario before = parse_scenario(generated_name, text);
+    const Scenario before = read_generated(generated_name, scenario);
     if (has_stakes(*after.format) && !FaultBound(after).allows(traitors_in(after)) &&
         FaultBound(before).allows(traitors_in(before))) {
       throw ScenarioError(

@@ -5,7 +5,7 @@
 
 #include "core/text/to_text.hpp"
 #include "sim/scenario/fault_spec.hpp"
-#include "sim/scenario/parse.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
 #include "sim/world/random_faults/kinds.hpp"
 
@@ -178,7 +178,7 @@ void draw_lasting_fault(Sketch& sketch, std::initializer_list<const char*> verbs
 
   Json trial = scenario;
   trial["duration"] = to_text(from + beat * 100);
-  const auto obligation = obligation_of(parse_scenario("drawn", trial.dump()), owed, lasting);
+  const auto obligation = obligation_of(read_generated("drawn", trial), owed, lasting);
   if (!obligation) return;
   const Duration period = milliseconds(obligation->period.ns() / 1'000'000 + least_requests);
   const Duration gap = milliseconds(period.ns() / 1'000'000 / (2 * least_requests) + 1);

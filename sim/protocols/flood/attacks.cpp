@@ -9,7 +9,7 @@
 #include "sim/protocols/flood/traffic.hpp"
 #include "sim/scenario/capacities.hpp"
 #include "sim/scenario/fault_estimates.hpp"
-#include "sim/scenario/parse.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/world/fabric/fabric.hpp"
 #include "sim/world/random_faults/sketch.hpp"
 
@@ -182,7 +182,7 @@ void draw_transfer_workload(Sketch& sketch) {
   sketch.scenario["setup"] = draw_downloads(sketch);
   Json whole = sketch.scenario;
   whole["duration"] = to_text(sketch.calm + sketch.stage.beat * 100);
-  const Scenario parsed = parse_scenario("drawn", whole.dump());
+  const Scenario parsed = read_generated("drawn", whole);
   const auto limit =
       FloodTraffic::longest_stall(parsed, flood_settings(parsed), flood_setup(parsed));
   if (limit) sketch.calm = sketch.calm + *limit * 3 / 2;

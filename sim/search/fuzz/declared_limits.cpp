@@ -4,7 +4,7 @@
 
 #include "sim/hosted/declared_limits.hpp"
 #include "sim/scenario/fault_limits.hpp"
-#include "sim/scenario/parse.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/world/random_faults/stage.hpp"
 
 namespace lockstep::sim {
@@ -12,7 +12,7 @@ namespace {
 
 Scenario parse_without(Json scenario, std::initializer_list<const char*> keys) {
   for (const char* key : keys) scenario.erase(key);
-  return parse_scenario("limited", scenario.dump());
+  return read_generated("limited", scenario);
 }
 
 // An adversary may need the limit on delays.
@@ -23,7 +23,7 @@ Json without_node_limits(Json scenario) {
 }
 
 void fit_start_to_limits(Json& scenario) {
-  const Scenario parsed = parse_scenario("limited", without_node_limits(scenario).dump());
+  const Scenario parsed = read_generated("limited", without_node_limits(scenario));
   const auto limits = parse_without(scenario, {"down", "twins", "rounds", "adversary", "calm",
                                                "faults", "edits", "expect"})
                           .limits;

@@ -5,9 +5,8 @@
 #include <string>
 
 #include "sim/scenario/fault_bound.hpp"
-#include "sim/scenario/parse.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/scenario/protocol_description.hpp"
-#include "sim/scenario/write_json.hpp"
 #include "sim/search/fuzz/declared_limits.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
 #include "sim/world/random_faults/owed.hpp"
@@ -99,7 +98,7 @@ void add_expectations(Sketch& sketch, const Attacks& attacks) {
   // A scenario that has its limits continues an earlier run, whose beginning must not change.
   if (!scenario.contains("limits")) draw_clocks_at_limits(sketch, attacks);
   scenario = with_declared_limits(std::move(scenario), *sketch.stage.format);
-  const Scenario parsed = parse_scenario(drawn_name, write_json(scenario));
+  const Scenario parsed = read_generated(drawn_name, scenario);
   const auto owed = sketch.owes ? recovery_owed_within(parsed) : std::nullopt;
   Json expect = Json::object();
   if (attacks.linearizable) expect["linearizable"] = !sketch.loses_writes;
@@ -132,18 +131,24 @@ void add_expectations(Sketch& sketch, const Attacks& attacks) {
   if (!expect.empty()) scenario["expect"] = expect;
 }
 
-Json in_reading_order(const Json& scenario) {
+Json in_reading_order(Json scenario) {
+  static constexpr std::string_view first_keys[] = {
+      "format",   "title",     "why",    "source",   "protocol", "nodes",  "kinds",
+      "topology", "down",      "seed",   "duration", "until",    "budget", "limits",
+      "network",  "disk",      "config", "setup",    "workload", "faults", "twins",
+      "rounds",   "adversary", "calm",   "expect"};
   Json ordered = Json::object();
-  ordered.get_ref<Json::object_t&>().reserve(scenario.size() + 2);  // growing would copy the values
-  for (const char* key :
-       {"format",   "title",     "why",    "source",   "protocol", "nodes",  "kinds",
-        "topology", "down",      "seed",   "duration", "until",    "budget", "limits",
-        "network",  "disk",      "config", "setup",    "workload", "faults", "twins",
-        "rounds",   "adversary", "calm",   "expect"}) {
-    if (scenario.contains(key)) ordered[key] = scenario[key];
+  if (scenario.is_null()) return ordered;
+  auto &members = scenario.get_ref<Json::object_t&>(), &moved = ordered.get_ref<Json::object_t&>();
+  moved.reserve(members.size() + 2);
+  for (const std::string_view first : first_keys) {
+    for (auto& [key, value] : members) {
+      if (key == first) moved.emplace_back(key, std::move(value));
+    }
   }
-  for (const auto& [key, value] : scenario.items()) {
-    if (ordered.size() < scenario.size() && !ordered.contains(key)) ordered[key] = value;
+  for (auto& [key, value] : members) {
+    if (moved.size() < members.size() && std::ranges::count(first_keys, key) == 0)
+      moved.emplace_back(key, std::move(value));
   }
   return ordered;
 }
@@ -186,7 +191,7 @@ Json draw_scenario_for(const Protocol& protocol, std::uint64_t seed, Budget budg
   draw_cluster(sketch, protocol, seed);
   draw_parts(sketch, *protocol.attacks);
   add_expectations(sketch, *protocol.attacks);
-  return in_reading_order(sketch.scenario);
+  return in_reading_order(std::move(sketch.scenario));
 }
 
 }  // namespace lockstep::sim

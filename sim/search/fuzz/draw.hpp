@@ -27,7 +27,7 @@ struct Sketch;
 void draw_cluster(Sketch& sketch, const Protocol& protocol, std::uint64_t seed);
 // Ends a scenario: says what must hold, and makes the run long enough for it.
 void add_expectations(Sketch& sketch, const Attacks& attacks);
-[[nodiscard]] Json in_reading_order(const Json& scenario);
+[[nodiscard]] Json in_reading_order(Json scenario);
 // The protocol's roles, or "random" if it has none.
 [[nodiscard]] std::vector<std::string_view> targeted_roles(const Attacks& attacks);
 

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "sim/scenario/fault_limits.hpp"
-#include "sim/scenario/parse.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/search/fuzz/draw.hpp"
 #include "sim/search/fuzz/fault_model.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
@@ -95,7 +95,7 @@ Json claims_of(const Json& scenario, Budget budget) {
   if (budget == Budget::none) return expect;
   Json plain = scenario;
   plain.erase("expect");
-  if (const auto owed = recovery_owed_within(parse_scenario(around, plain.dump())))
+  if (const auto owed = recovery_owed_within(read_generated(around, plain)))
     expect["recovers_within"] = to_text(*owed);
   return expect;
 }
@@ -103,7 +103,7 @@ Json claims_of(const Json& scenario, Budget budget) {
 // The scenario's own deadline for progress may be too short for the changed faults.
 void renew_progress(Json& scenario, Budget budget) {
   if (!scenario.contains("calm") || scenario["calm"].erase("progress_within") == 0) return;
-  const Scenario parsed = parse_scenario(around, scenario.dump());
+  const Scenario parsed = read_generated(around, scenario);
   const auto owed = progress_owed_within(parsed);
   if (budget == Budget::none || !owed) return;
   scenario["calm"]["progress_within"] = to_text(*owed);
@@ -118,7 +118,7 @@ Json draw_around(const Json& base, std::uint64_t seed, Budget budget) {
   Json scenario = base;
   for (const char* key : {"sweep", "until", "edits"}) scenario.erase(key);
   if (scenario.contains("expect")) scenario["expect"].erase("sweep");
-  const Scenario before = parse_scenario(around, scenario.dump());
+  const Scenario before = read_generated(around, scenario);
   scenario["title"] = "Drawn from seed " + std::to_string(seed) + " around: " + before.title;
   scenario["seed"] = seed;
   const Json faults = scenario.value("faults", Json::array());
@@ -129,7 +129,7 @@ Json draw_around(const Json& base, std::uint64_t seed, Budget budget) {
   scenario.erase("expect");
   renew_progress(scenario, budget);
   if (expect.contains("recovers_within")) {
-    const Scenario after = parse_scenario(around, scenario.dump());
+    const Scenario after = read_generated(around, scenario);
     const auto bound = parse_duration(expect["recovers_within"].get<std::string>());
     const Duration needed = last_disturbance(after).since_start() + *bound + milliseconds(1);
     scenario["duration"] = to_text(std::max(after.duration, needed));

@@ -131,7 +131,7 @@ class DenseScenario {
     if (description_.service || allows("crash") || allows("lose") || allows("partition"))
       shorten_ending();
     if (checks_progress() && scenario_.contains("rounds")) wait_for_rounds();
-    return in_reading_order(scenario_);
+    return in_reading_order(std::move(scenario_));
   }
 
  private:

@@ -6,7 +6,7 @@
 #include <numeric>
 
 #include "sim/scenario/fault_bound.hpp"
-#include "sim/scenario/parse.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/search/twins/twins_space.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/random_faults/draw_adversary.hpp"
@@ -44,7 +44,7 @@ void add_workload(Sketch& sketch, const Attacks& attacks, std::uint32_t rounds, 
   scenario["calm"]["after"] = to_text(beat * 2);
   scenario["duration"] = to_text(faulty);
   if (budget == Budget::none) return;
-  if (const auto owed = progress_owed_within(parse_scenario("drawn", scenario.dump()))) {
+  if (const auto owed = progress_owed_within(read_generated("drawn", scenario))) {
     scenario["calm"]["progress_within"] = to_text(*owed);
     scenario["duration"] = to_text(faulty + *owed * (rounds + 1));
   }
@@ -65,7 +65,7 @@ Sketch sketch_from(const Json& base, std::uint64_t seed, Budget budget, bool has
       (budget == Budget::none || (has_partitions && !scenario["calm"].contains("after"))))
     scenario["calm"].erase("progress_within");
   scenario["seed"] = seed;
-  const Scenario parsed = parse_scenario("--from", scenario.dump());
+  const Scenario parsed = read_generated("--from", scenario);
   sketch.stage.nodes = parsed.nodes;
   sketch.stage.clients = parsed.workload.clients;
   sketch.stage.format = parsed.format;

@@ -82,12 +82,10 @@ Duration LiveRun::free_instant(Duration time) const {
 }
 
 void LiveRun::add_faults(const Json& faults) {
-  const Document document =
-      Document::from_text(scenario_.file, R"({"faults":)" + faults.dump() + "}");
   ParseContext context{*scenario_.format, scenario_.nodes, scenario_.workload.clients,
                        scenario_.duration, &scenario_.network};
   context.kinds = &scenario_.kinds;
-  for (Fault& read : read_faults(Value(document).members().front().second, context)) {
+  for (Fault& read : read_faults(Value(scenario_.file, faults), context)) {
     check(scenario_.faults.size() < scenario_.faults.capacity(), "a walk has room for its faults");
     const Fault& fault = scenario_.faults.emplace_back(std::move(read));
     run_->faults.at(fault.from, [this, &fault] { run_->faults.strike(fault); });

@@ -11,8 +11,7 @@
 #include "sim/scenario/byzantine_declaration.hpp"
 #include "sim/scenario/fault_estimates.hpp"
 #include "sim/scenario/fault_limits.hpp"
-#include "sim/scenario/parse.hpp"
-#include "sim/scenario/write_json.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/search/fuzz/declared_limits.hpp"
 #include "sim/search/guided/dense_scenario.hpp"
 #include "sim/search/guided/dense_traitors.hpp"
@@ -42,7 +41,7 @@ Sketch draw_open_cluster(const Protocol& protocol, std::uint64_t seed) {
 Sketch vary_base(const Task& task, std::uint64_t seed) {
   Sketch sketch(mix_seed(seed, 0x62617365));
   sketch.scenario = draw_around(*task.base, seed, Budget::none);
-  const Scenario parsed = parse_scenario("walk", sketch.scenario.dump());
+  const Scenario parsed = read_generated("walk", sketch.scenario);
   Stage& stage = sketch.stage;
   stage.nodes = parsed.nodes;
   stage.clients = parsed.workload.clients;
@@ -86,7 +85,7 @@ class Walk : Cluster, guided::FaultWriter {
   // `start` has the campaign's settings.
   Result perform(Json start, const RunOptions& options) {
     scenario_ = std::move(start);
-    Result result{{}, parse_scenario("walk", write_json(scenario_)), {}, {}};
+    Result result{{}, read_generated("walk", scenario_), {}, {}};
     if (!is_hosted_) {
       style_.hop = std::max(longest_message(result.walked, true), instant * 4);
       style_.sync = style_.hop;
@@ -233,8 +232,7 @@ class Walk : Cluster, guided::FaultWriter {
     if (!allows("clock") || plan_.is_restless || never_rests || has_own_clients) return false;
     if (task_.has_fixed_timing) return false;
     const Json limited = with_declared_limits(scenario_, task_.protocol.format);
-    return !limited.contains("limits") ||
-           !parse_scenario("walk", limited.dump()).limits->bounds_time();
+    return !limited.contains("limits") || !read_generated("walk", limited).limits->bounds_time();
   }
 
   [[nodiscard]] Duration longest_walk() const {
