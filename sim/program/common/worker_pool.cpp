@@ -13,6 +13,7 @@
 #include <cstdio>
 #include <cstring>
 #include <stdexcept>
+#include <thread>
 
 #include "sim/base/process/socket_io.hpp"
 #include "sim/program/common/interrupts.hpp"
@@ -27,6 +28,8 @@ constexpr std::chrono::milliseconds time_to_end{500};    // for a worker that en
 // not wait for this process to get a processor. Of long ones few, so that none is left with many.
 constexpr std::size_t most_ahead = 64;
 constexpr std::chrono::microseconds work_ahead{10'000};
+// Tasks beyond the second must fit into the socket, or both processes could block while sending.
+constexpr std::size_t most_bytes_ahead = 64 * 1024;
 
 struct TaskHeader {
   std::uint64_t number;
@@ -56,6 +59,34 @@ std::string packed(std::uint64_t number, const std::string& text, bool failed) {
   std::string bytes(reinterpret_cast<const char*>(&header), sizeof header);
   return bytes + text;
 }
+
+// Reads a batch of tasks with one system call.
+class TaskInput {
+ public:
+  explicit TaskInput(int file) : file_(file) {}
+
+  // Returns false if the other end is gone.
+  bool take(char* data, std::size_t size) {
+    while (size > 0) {
+      if (unread_.empty()) {
+        const ssize_t got = read(file_, buffer_.data(), buffer_.size());
+        if (got < 0 && errno == EINTR) continue;
+        if (got <= 0) return false;
+        unread_ = {buffer_.data(), static_cast<std::size_t>(got)};
+      }
+      const std::size_t copied = unread_.copy(data, size);
+      unread_.remove_prefix(copied);
+      data += copied;
+      size -= copied;
+    }
+    return true;
+  }
+
+ private:
+  int file_;
+  std::vector<char> buffer_ = std::vector<char>(most_bytes_ahead);
+  std::string_view unread_;
+};
 
 }  // namespace
 
@@ -121,9 +152,10 @@ void WorkerPool::serve(int file) const {
 void WorkerPool::perform_tasks(int file) const {
   TaskHeader header{};
   std::string task;
-  while (receive_whole(file, reinterpret_cast<char*>(&header), sizeof header)) {
+  TaskInput input(file);
+  while (input.take(reinterpret_cast<char*>(&header), sizeof header)) {
     task.resize(header.length);
-    if (!receive_whole(file, task.data(), task.size())) break;
+    if (!input.take(task.data(), task.size())) break;
     std::string answer;
     try {
       answer = packed(header.number, work_(task), false);
@@ -149,20 +181,26 @@ void WorkerPool::give(std::uint64_t number, std::string task) {
 }
 
 void WorkerPool::hand_out() {
+  if (waiting_.empty()) return;
   const std::size_t rounds = limits_.process_each ? 1 : most_ahead;
-  for (std::size_t round = 1; round <= rounds; ++round) {
-    for (Worker& worker : workers_) {
-      if (waiting_.empty()) return;
+  std::vector<std::string> batches(workers_.size());
+  for (std::size_t round = 1; round <= rounds && !waiting_.empty(); ++round) {
+    for (std::size_t w = 0; w < workers_.size() && !waiting_.empty(); ++w) {
+      Worker& worker = workers_[w];
       if (worker.tasks.size() >= std::min(round, worker.ahead)) continue;
+      std::size_t bytes = waiting_.front().text.size();
+      for (const Task& task : worker.tasks) bytes += task.text.size();
+      if (worker.tasks.size() >= 2 && bytes > most_bytes_ahead) continue;
       if (worker.tasks.empty()) worker.since = Clock::now();
       worker.tasks.push_back(std::move(waiting_.front()));
       waiting_.pop_front();
       ++taken_;
       const Task& task = worker.tasks.back();
-      // When it died meanwhile, reading from it tells.
-      (void)send_whole(worker.file, packed(task.number, task.text, false));
+      batches[w] += packed(task.number, task.text, false);
     }
   }
+  // When a worker has died meanwhile, reading from it tells.
+  for (std::size_t w = 0; w < workers_.size(); ++w) (void)send_whole(workers_[w].file, batches[w]);
 }
 
 void WorkerPool::take_answers(Worker& worker) {
@@ -259,6 +297,15 @@ std::optional<WorkerAnswer> WorkerPool::take(std::chrono::milliseconds wait) {
     const auto until_next_look = std::min(left, between_looks);
     std::vector<pollfd> files;
     for (const Worker& worker : workers_) files.push_back({worker.file, POLLIN, 0});
+    // Waking for each answer would take a third as long as a short task. While all workers have
+    // many tasks, their answers gather for a quarter of the time that these tasks should take.
+    std::chrono::microseconds nap{2000};
+    for (const Worker& worker : workers_) {
+      const auto tasks = static_cast<int>(worker.tasks.size() < 4 ? 0 : worker.tasks.size());
+      nap = std::min(nap, work_ahead * tasks / static_cast<int>(4 * worker.ahead));
+    }
+    if (nap.count() > 0 && poll(files.data(), files.size(), 0) == 0)
+      std::this_thread::sleep_for(nap);
     if (poll(files.data(), files.size(), static_cast<int>(until_next_look.count())) < 0)
       return std::nullopt;
     for (std::size_t w = 0; w < workers_.size(); ++w) {

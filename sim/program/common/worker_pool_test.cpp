@@ -23,6 +23,21 @@ std::string work(const std::string& task) {
 
 }  // namespace
 
+TEST_CASE("many large tasks with large answers do not block both ends of the socket") {
+  WorkerPool pool([](const std::string& task) { return task + task; }, 1, {});
+  const auto task_of = [](std::uint64_t number) {
+    return std::string(number < 100 ? 10 : 30'000, static_cast<char>('a' + number % 26));
+  };
+  for (std::uint64_t number = 0; number < 300; ++number) pool.give(number, task_of(number));
+  for (std::uint64_t number = 0; number < 300;) {
+    const auto answer = pool.take(std::chrono::milliseconds(200));
+    if (!answer) continue;
+    REQUIRE(answer->number == number);
+    CHECK((answer->text == task_of(number) + task_of(number)));
+    ++number;
+  }
+}
+
 TEST_CASE("a pool answers every task once, and is open until the last answer is taken") {
   for (int round = 0; round < 200; ++round) {
     WorkerPool pool(work, 1, {.patience = 60s});
