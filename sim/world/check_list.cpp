@@ -51,18 +51,20 @@ void CheckList::waived(const std::string& name, std::string key) {
 }
 
 CheckList& CheckList::operator+=(const CheckList& more) {
+  for (const auto& [name, added] : more.entries_) add(name, added);
+  return *this;
+}
+
+void CheckList::add(const std::string& name, const Entry& added) {
   const auto rank = [](const Entry& one) {
     return std::make_tuple(one.waived, distance_from_check(one), std::tie(one.reason, one.remedy));
   };
-  for (const auto& [name, added] : more.entries_) {
-    Entry& entry = entries_[name];
-    const std::uint64_t judged_runs = entry.judged + added.judged;
-    const std::uint64_t other_runs = entry.not_judged + added.not_judged;
-    if (added.not_judged > 0 && (entry.not_judged == 0 || rank(added) < rank(entry))) entry = added;
-    entry.judged = judged_runs;
-    entry.not_judged = other_runs;
-  }
-  return *this;
+  Entry& entry = entries_[name];
+  const std::uint64_t judged_runs = entry.judged + added.judged;
+  const std::uint64_t other_runs = entry.not_judged + added.not_judged;
+  if (added.not_judged > 0 && (entry.not_judged == 0 || rank(added) < rank(entry))) entry = added;
+  entry.judged = judged_runs;
+  entry.not_judged = other_runs;
 }
 
 bool CheckList::is_judged(const std::string& name) const {

@@ -27,6 +27,7 @@ class CheckList {
 
   // The result does not depend on the order of the runs.
   CheckList& operator+=(const CheckList& more);
+  void add(const std::string& name, const Entry& added);
 
   [[nodiscard]] const std::map<std::string, Entry>& entries() const { return entries_; }
   [[nodiscard]] bool is_judged(const std::string& name) const;

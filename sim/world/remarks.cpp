@@ -15,6 +15,12 @@ static const char* severity_name(Severity severity) {
   return severity == Severity::note ? "note" : "warning";
 }
 
+Remarks Remarks::from_entries(std::map<Key, Entry> entries) {
+  Remarks remarks;
+  remarks.entries_ = std::move(entries);
+  return remarks;
+}
+
 void Remarks::add(const RemarkKind& kind, std::string text, std::string subject) {
   entries_.try_emplace({std::string(kind.name), std::move(subject)},
                        Entry{kind.severity, std::move(text)});
@@ -22,13 +28,15 @@ void Remarks::add(const RemarkKind& kind, std::string text, std::string subject)
 
 Remarks& Remarks::operator+=(const Remarks& more) {
   if (more.empty()) return *this;
+  const std::size_t known = entries_.size();
   for (const auto& [key, added] : more.entries_) {
     const auto [place, is_new] = entries_.try_emplace(key, added);
     if (is_new) continue;
     Entry& entry = place->second;
     entry.runs += added.runs;
-    entry.text = std::min(entry.text, added.text);
+    if (added.text < entry.text) entry.text = added.text;
   }
+  if (entries_.size() == known && known <= most_subjects_of_kind) return *this;
   // The subjects that remain, and their counts, do not depend on the order either.
   std::string kind;
   std::size_t subjects = 0;

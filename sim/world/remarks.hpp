@@ -30,6 +30,8 @@ class Remarks {
   };
   using Key = std::pair<std::string, std::string>;  // the name of the kind, and the subject
 
+  [[nodiscard]] static Remarks from_entries(std::map<Key, Entry> entries);
+
   // For one run. The subject tells apart the remarks of one kind, such as those on two settings.
   // It must not contain numbers that vary between runs. A repeated remark is ignored.
   void add(const RemarkKind& kind, std::string text, std::string subject = {});

@@ -12,17 +12,17 @@
 #include "sim/program/common/worker_pool.hpp"
 #include "sim/program/fuzz/corpus.hpp"
 #include "sim/program/fuzz/crash_points.hpp"
-#include "sim/program/fuzz/fault_effects.hpp"
 #include "sim/program/fuzz/generation.hpp"
 #include "sim/program/fuzz/programs.hpp"
 #include "sim/program/fuzz/scheduler.hpp"
 #include "sim/program/fuzz/shared_state_sample.hpp"
 #include "sim/program/fuzz/strategies.hpp"
 #include "sim/program/fuzz/subject.hpp"
+#include "sim/program/fuzz/worker_messages.hpp"
 #include "sim/program/run/execute.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/scenario/write_json.hpp"
-#include "sim/search/guided/encoding.hpp"
 #include "sim/world/registry.hpp"
 #include "sim/world/run_remarks.hpp"
 
@@ -31,27 +31,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-Json answer_of(const Scenario& scenario, const Outcome& outcome) {
-  const RunEnd end = end_of(outcome, scenario.format);
-  Json struck = Json::array();
-  for (const Struck& s : outcome.struck) struck.push_back({s.kind, s.role, s.phase, s.times});
-  Json answer{{"end", static_cast<int>(end.kind)},
-              {"digest", outcome.digest},
-              {"steps", outcome.steps},
-              {"judged", evidence_of(outcome).json()},
-              {"checks", outcome.checks.json()},
-              {"delivered", outcome.delivered},
-              {"ended_ns", outcome.ended.ns()},
-              {"struck", struck},
-              {"remarks", outcome.remarks.json()},
-              {"witnesses", signs_in(outcome)}};
-  if (end.kind != RunEnd::Kind::passed) {
-    answer["rule"] = end.rule;
-    answer["text"] = end.text;
-    answer["fingerprint"] = end.fingerprint;
-  }
-  return answer;
-}
+constexpr char recipe_mark = 'r';  // the text of a scenario begins otherwise
 
 // The same seeds whatever else is run. A campaign with few runs may have none of them.
 bool is_run_twice(const CampaignPlan& plan, std::uint64_t seed) {
@@ -70,46 +50,45 @@ RunOptions options_of(const CampaignPlan& plan, bool tests_shared_state) {
   return options;
 }
 
-// The answer is a line of JSON, and then the scenario if the run has not passed.
-std::string answer_walk(const CampaignPlan& plan, const guided::Recipe& recipe) {
+RunSummary summarise_walk(const CampaignPlan& plan, const guided::Recipe& recipe) {
   RunOptions options = options_of(plan, false);
   hosted::SeenEvents events(options);
   walk::Result walked = perform_walk(plan, recipe, options, false);
-  const std::string text = walked.scenario.is_null() ? "" : write_json(walked.scenario);
-  std::uint64_t steps = walked.outcome.steps;
-  if (!text.empty()) {
-    walked.walked = parse_scenario("seed-" + std::to_string(recipe.seed), text);
+  guided::Feedback feedback{walked.outcome.steps};
+  if (!walked.scenario.is_null()) {
+    walked.walked = read_generated("seed-" + std::to_string(recipe.seed), walked.scenario);
     walked.outcome = execute(walked.walked, FabricKind::loop, options);
-    steps += walked.outcome.steps;
+    feedback.steps += walked.outcome.steps;
+    if (walked.outcome.verdict != RunVerdict::pass) feedback.scenario = write_json(walked.scenario);
   }
-  Json answer = answer_of(walked.walked, walked.outcome);
-  answer["seen"] = NeverSeen::seen_in(walked.walked, walked.outcome, events);
-  answer["feedback"] = guided::encode(guided::Feedback{steps});
-  answer["report"] = std::move(walked.report);
-  return write_json(answer) + '\n' + (walked.outcome.verdict == RunVerdict::pass ? "" : text);
+  RunSummary summary = summarise_run(walked.walked, std::move(walked.outcome), events);
+  summary.feedback = std::move(feedback);
+  summary.report = std::move(walked.report);
+  return summary;
 }
 
-// The task is "+" or "-" for RunOptions::tests_shared_state, and then a recipe or a scenario. The
-// answer is a line of JSON, and then the scenario of the run's feedback.
-std::string perform(const CampaignPlan& plan, const std::string& task) {
-  std::string name = "stored", text = task.substr(1);
+// The task is "+" or "-" for RunOptions::tests_shared_state, and then a recipe or a scenario.
+RunSummary perform(const CampaignPlan& plan, const std::string& task) {
+  Json generated;  // null for a stored scenario
+  std::string name = "stored";
   bool is_observed = task.starts_with('-');  // a stored run, but not a stored finding
   std::optional<guided::Recipe> at_crash_point;
   std::optional<std::string> difference;  // set if this worker also does the second run
-  if (text.starts_with('[')) {
-    const guided::Recipe recipe = guided::decode_recipe(Json::parse(text));
+  if (task[1] == recipe_mark) {
+    const guided::Recipe recipe = decode_recipe(std::string_view(task).substr(2));
     if (plan.dies == recipe.seed) std::abort();
     if (plan.hangs == recipe.seed) {
       for (;;) pause();
     }
-    if (is_walk(recipe)) return answer_walk(plan, recipe);
+    if (is_walk(recipe)) return summarise_walk(plan, recipe);
     name = "seed-" + std::to_string(recipe.seed);
-    text = write_json(scenario_of(plan, recipe));
+    generated = scenario_of(plan, recipe);
     if (is_for_crash_point(recipe)) at_crash_point = recipe;
     is_observed = recipe.method != guided::Recipe::Method::broad;
     if (subject_of(plan).starts_processes && is_run_twice(plan, recipe.seed)) difference.emplace();
   }
-  Scenario scenario = parse_scenario(name, text);
+  Scenario scenario =
+      generated.is_null() ? parse_scenario(name, task.substr(1)) : read_generated(name, generated);
   scenario.expect.strict = false;  // strict mode applies to the sum of the runs
   RunOptions options = options_of(plan, task.starts_with('+'));
   std::optional<guided::Observer> observer;
@@ -117,46 +96,32 @@ std::string perform(const CampaignPlan& plan, const std::string& task) {
   hosted::PhaseObserver phases;
   if (at_crash_point) options.observers.push_back(&phases);
   hosted::SeenEvents events(options);
-  const Outcome outcome = difference ? execute_twice(scenario, options, *difference)
-                                     : execute(scenario, FabricKind::loop, options);
-  Json answer = answer_of(scenario, outcome);
-  if (at_crash_point) answer["report"] = crash_point_report(*at_crash_point, phases);
-  if (difference) answer["difference"] = *difference;
-  answer["seen"] = NeverSeen::seen_in(scenario, outcome, events);
+  Outcome outcome = difference ? execute_twice(scenario, options, *difference)
+                               : execute(scenario, FabricKind::loop, options);
   guided::Feedback feedback{outcome.steps};
   if (observer) feedback.observation = observer->observation();
-  answer["feedback"] = guided::encode(feedback);
-  const bool can_continue = observer && outcome.verdict == RunVerdict::pass;
-  return write_json(answer) + '\n' + (can_continue ? text : "");
+  if (observer && outcome.verdict == RunVerdict::pass)
+    feedback.scenario = generated.is_null() ? task.substr(1) : write_json(generated);
+  RunSummary summary = summarise_run(scenario, std::move(outcome), events);
+  summary.feedback = std::move(feedback);
+  if (at_crash_point) summary.report = crash_point_report(*at_crash_point, phases);
+  summary.difference = std::move(difference);
+  return summary;
 }
 
-RunEnd end_from(const WorkerAnswer& answer, const Json& told) {
+// A run whose worker has not answered has only an end.
+RunSummary summary_in(const WorkerAnswer& answer) {
+  RunSummary summary;
   switch (answer.kind) {
-    case WorkerAnswer::Kind::failed: return failed_end(answer.text);
-    case WorkerAnswer::Kind::died: return died_end(answer.signal);
-    case WorkerAnswer::Kind::hung: return answer.progressing ? timed_out_end() : hung_end();
-    case WorkerAnswer::Kind::answered: break;
+    case WorkerAnswer::Kind::answered: return decode_summary(answer.text);
+    case WorkerAnswer::Kind::failed: summary.end = failed_end(answer.text); break;
+    case WorkerAnswer::Kind::died: summary.end = died_end(answer.signal); break;
+    case WorkerAnswer::Kind::hung: summary.end = answer.progressing ? timed_out_end() : hung_end();
   }
-  RunEnd end;
-  end.kind = static_cast<RunEnd::Kind>(told.at("end").get<int>());
-  if (end.kind == RunEnd::Kind::passed) return end;
-  end.rule = told.at("rule").get<std::string>();
-  end.text = told.at("text").get<std::string>();
-  end.fingerprint = told.at("fingerprint").get<std::string>();
-  return end;
+  return summary;
 }
 
-Json told_in(const WorkerAnswer& answer) {
-  if (answer.kind != WorkerAnswer::Kind::answered) return {};
-  return Json::parse(answer.text.substr(0, answer.text.find('\n')));
-}
-
-guided::Feedback feedback_in(const WorkerAnswer& answer, const Json& told) {
-  if (told.is_null()) return {};
-  guided::Feedback feedback = guided::decode_feedback(told.at("feedback"));
-  feedback.scenario = answer.text.substr(answer.text.find('\n') + 1);
-  return feedback;
-}
+bool is_answered(const WorkerAnswer& answer) { return answer.kind == WorkerAnswer::Kind::answered; }
 
 RunEnd differing_end(bool finished) {
   return {RunEnd::Kind::differs, "digest",
@@ -184,8 +149,8 @@ class Campaign {
       : plan_(plan),
         events_(events),
         result_(plan.protocol),
-        pool_([&plan](const std::string& task) { return perform(plan, task); }, plan.jobs,
-              worker_limits(plan.patience, subject_of(plan)), host_of(plan)),
+        pool_([&plan](const std::string& task) { return encode_summary(perform(plan, task)); },
+              plan.jobs, worker_limits(plan.patience, subject_of(plan)), host_of(plan)),
         next_(plan.first) {}
 
   guided::Recipe next_recipe() { return scheduler_.next(next_++); }
@@ -207,7 +172,8 @@ class Campaign {
     const bool is_dear = has_few_runs(plan_);  // so no run waits in a queue
     const std::size_t wanted = is_dear ? plan_.jobs : pool_.wanted();
     while (has_seeds && !result_.interrupted) {
-      while (pool_.open() < wanted && scheduler_.ready() && more()) give(first_run(next_recipe()));
+      const std::size_t queued = is_dear ? wanted : std::max(wanted, short_runs_ahead());
+      while (pool_.open() < queued && scheduler_.ready() && more()) give(first_run(next_recipe()));
       if (pool_.open() == 0) break;
       if (const auto answer = pool_.take(std::chrono::milliseconds(200)))
         scheduler_.learns() || plan_.corpus || is_dear ? take_in_order(*answer) : take(*answer);
@@ -246,20 +212,21 @@ class Campaign {
     std::vector<std::string> tasks, second_tasks;
     const std::vector<CorpusEntry>& findings = plan_.corpus->findings();
     for (const CorpusEntry& finding : findings) tasks.push_back("+" + finding.scenario.dump());
-    std::vector<std::pair<const CorpusEntry*, Json>> passed;  // with their digests
+    std::vector<std::pair<const CorpusEntry*, std::uint64_t>> passed;  // with their digests
     run_in_order(tasks, [&](std::size_t i, const WorkerAnswer& answer) {
-      const Json told = told_in(answer);
-      const RunEnd end = take_replay(findings[i], answer, told);
+      const RunSummary summary = summary_in(answer);
+      const RunEnd& end = summary.end;
+      take_replay(findings[i], answer, summary);
       if (end.kind != RunEnd::Kind::passed) return plan_.corpus->replayed_finding(findings[i], end);
-      passed.emplace_back(&findings[i], told.at("digest"));
+      passed.emplace_back(&findings[i], summary.digest);
       second_tasks.push_back(tasks[i]);
     });
     run_in_order(second_tasks, [&](std::size_t i, const WorkerAnswer& answer) {
       const auto& [finding, digest] = passed[i];
-      const Json told = told_in(answer);
       result_.timed_out += answer.progressing ? 1 : 0;
-      const bool same = answer.progressing || (!told.is_null() && told.at("digest") == digest);
-      const RunEnd end = same ? RunEnd() : differing_end(!told.is_null());
+      const bool same =
+          answer.progressing || (is_answered(answer) && summary_in(answer).digest == digest);
+      const RunEnd end = same ? RunEnd() : differing_end(is_answered(answer));
       plan_.corpus->replayed_finding(*finding, end);
       if (!same) report(*finding, end);
     });
@@ -270,21 +237,20 @@ class Campaign {
     const std::vector<CorpusEntry>& runs = plan_.corpus->runs();
     for (const CorpusEntry& run : runs) tasks.push_back("-" + run.scenario.dump());
     run_in_order(tasks, [&](std::size_t i, const WorkerAnswer& answer) {
-      const Json told = told_in(answer);
-      if (plan_.part != CampaignPlan::Part::seeds) (void)take_replay(runs[i], answer, told);
-      const guided::Feedback feedback = feedback_in(answer, told);
+      const RunSummary summary = summary_in(answer);
+      if (plan_.part != CampaignPlan::Part::seeds) take_replay(runs[i], answer, summary);
+      const guided::Feedback& feedback = summary.feedback;
       plan_.corpus->replayed_run(runs[i], states_reached(feedback));
       if (feedback.can_be_continued()) scheduler_.resume(runs[i].pace, feedback);
     });
   }
 
-  RunEnd take_replay(const CorpusEntry& entry, const WorkerAnswer& answer, const Json& told) {
-    RunEnd end = end_from(answer, told);
+  void take_replay(const CorpusEntry& entry, const WorkerAnswer& answer,
+                   const RunSummary& summary) {
     result_.timed_out += answer.progressing ? 1 : 0;
     ++result_.replays;
-    if (!told.is_null()) add(told);
-    if (end.finding()) report(entry, end);
-    return end;
+    if (is_answered(answer)) add(summary);
+    if (summary.end.finding()) report(entry, summary.end);
   }
 
   Run first_run(const guided::Recipe& recipe) {
@@ -323,6 +289,14 @@ class Campaign {
   [[nodiscard]] double seconds_since_start() const {
     return std::chrono::duration<double>(Clock::now() - start_).count();
   }
+  // The runs of about 10 ms, so that short ones reach the workers in batches. Only a campaign that
+  // takes its answers in order has the same result with any length of this queue.
+  [[nodiscard]] std::size_t short_runs_ahead() const {
+    if (!scheduler_.learns() || result_.runs == 0) return 0;
+    const double share = std::min(0.01 / result_.wall_seconds, 1.0 / 8);
+    const auto runs = static_cast<std::size_t>(static_cast<double>(result_.runs) * share);
+    return std::min(runs, std::size_t{64} * plan_.jobs);
+  }
   [[nodiscard]] bool more() {
     ended_ = ended_ || result_.findings >= plan_.most_findings ||
              (plan_.time && Clock::now() - seeds_start_ >= *plan_.time) ||
@@ -332,7 +306,8 @@ class Campaign {
   }
   void give(const Run& run) {
     runs_.emplace(++numbers_, run);
-    pool_.give(numbers_, (run.tests_shared_state ? "+" : "-") + guided::encode(run.recipe).dump());
+    const std::string marks{run.tests_shared_state ? '+' : '-', recipe_mark};
+    pool_.give(numbers_, marks + encode_recipe(run.recipe));
   }
   void report(const guided::Recipe& recipe, RunEnd end, const std::string& scenario = {}) {
     ++result_.findings;
@@ -361,21 +336,21 @@ class Campaign {
   }
 
   void take(const WorkerAnswer& answer) {
-    const Run run = runs_.at(answer.number);
+    const Run run = std::move(runs_.at(answer.number));
     runs_.erase(answer.number);
-    const bool answered = answer.kind == WorkerAnswer::Kind::answered;
-    const Json told = told_in(answer);
-    const RunEnd end = end_from(answer, told);
+    const bool answered = is_answered(answer);
+    const RunSummary summary = summary_in(answer);
+    const RunEnd& end = summary.end;
     result_.timed_out += answer.progressing ? 1 : 0;
     if (run.digest && answer.progressing) return;
     if (run.digest) {
-      const bool is_same = answered && told.at("digest") == *run.digest;
+      const bool is_same = answered && summary.digest == *run.digest;
       return count_second(run, is_same, differing_end(answered));
     }
     ++result_.runs;
-    if (answered) add(told);
-    const guided::Feedback feedback = feedback_in(answer, told);
-    const Json learnt = answered ? told.value("report", Json()) : Json();
+    if (answered) add(summary);
+    const guided::Feedback& feedback = summary.feedback;
+    const Json& learnt = summary.report;
     if (is_for_crash_point(run.recipe) && !learnt.is_null())
       result_.points_in_recoveries += learnt.at("points").get<std::uint64_t>();
     if (keeps_runs_ && !is_walk(run.recipe))
@@ -390,9 +365,8 @@ class Campaign {
     }
     if (end.finding()) report(run.recipe, end, is_walk(run.recipe) ? feedback.scenario : "");
     if (!answered || !is_run_twice(plan_, run.recipe.seed)) return;
-    if (!told.contains("difference"))
-      return give({run.recipe, told.at("digest").get<std::uint64_t>(), run.tests_shared_state});
-    const auto difference = told.at("difference").get<std::string>();
+    if (!summary.difference) return give({run.recipe, summary.digest, run.tests_shared_state});
+    const std::string& difference = *summary.difference;
     count_second(run, difference.empty(), {RunEnd::Kind::differs, "digest", difference, "digest"});
   }
 
@@ -403,20 +377,15 @@ class Campaign {
     report(run.recipe, std::move(otherwise));
   }
 
-  void add(const Json& told) {
-    result_.simulated_seconds += told.at("ended_ns").get<double>() / 1e9;
-    result_.messages += told.at("delivered").get<double>();
-    result_.steps += told.at("steps").get<double>();
-    result_.judged += CheckEvidence::from_json(told.at("judged"));
-    result_.checks += CheckList::from_json(told.at("checks"));
-    result_.never_seen.add(told.at("seen"));
-    result_.add_remarks(Remarks::from_json(told.at("remarks")));
-    std::vector<Struck> struck;
-    for (const Json& s : told.at("struck")) {
-      struck.push_back({s[0].get<std::string>(), s[1].get<std::string>(), s[2].get<std::string>(),
-                        s[3].get<std::uint64_t>()});
-    }
-    result_.coverage.add(struck, told.at("witnesses").get<std::vector<std::string>>());
+  void add(const RunSummary& summary) {
+    result_.simulated_seconds += static_cast<double>(summary.ended.ns()) / 1e9;
+    result_.messages += static_cast<double>(summary.delivered);
+    result_.steps += static_cast<double>(summary.steps);
+    result_.judged += summary.judged;
+    for (const auto& [name, entry] : summary.checks) result_.checks.add(name, entry);
+    result_.never_seen.add_run(summary.seen);
+    result_.add_remarks(Remarks::from_entries(summary.remarks));
+    result_.coverage.add(summary.struck, summary.signs);
   }
 
   const CampaignPlan& plan_;
@@ -439,6 +408,7 @@ class Campaign {
 
 void CampaignResult::add_remarks(const Remarks& more) {
   remarks += more;
+  if (warnings.size() >= campaign_warnings) return;
   for (std::string& text : texts_of(more, Severity::warning)) {
     if (warnings.size() < campaign_warnings) warnings.insert(std::move(text));
   }

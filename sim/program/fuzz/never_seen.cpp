@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 #include <vector>
 
@@ -64,8 +65,8 @@ std::vector<std::string> payload_names(const std::vector<hosted::PayloadType>& t
 
 }  // namespace
 
-Json NeverSeen::seen_in(const Scenario& scenario, const Outcome& outcome,
-                        const hosted::SeenEvents& events) {
+NeverSeen::OfRun NeverSeen::of_run(const Scenario& scenario, const Outcome& outcome,
+                                   const hosted::SeenEvents& events) {
   std::vector<std::string> deadlines;
   if (scenario.expect.recovers_within) {
     deadlines = scenario.format->liveness_rules;
@@ -90,13 +91,32 @@ Json NeverSeen::seen_in(const Scenario& scenario, const Outcome& outcome,
       if (operation.outcome == HistoryOperation::Outcome::ok) successes.insert(operation.verb);
     }
   }
-  Json seen{{"attempts", attempts},        {"successes", successes},
-            {"messages", events.messages}, {"timers", events.timers},
-            {"requests", events.requests}, {"coverage", outcome.witnesses},
-            {"liveness", deadlines}};
-  if (scenario.nodes > 1) seen[several_nodes].push_back("yes");
-  if (had_faulty_node(scenario, outcome)) seen[faulty_nodes].push_back("yes");
-  return seen;
+  OfRun run{{}, std::move(attempts)};
+  run.names.reserve(32);
+  const auto list = [&](std::string_view kind, const auto& names) {
+    for (const auto& name : names) run.names.emplace_back(kind).append(" ").append(name);
+  };
+  list("successes", successes);
+  list("messages", events.messages);
+  list("timers", events.timers);
+  list("requests", events.requests);
+  list("coverage", outcome.witnesses);
+  list("liveness", deadlines);
+  if (scenario.nodes > 1) list(several_nodes, std::array{"yes"});
+  if (had_faulty_node(scenario, outcome)) list(faulty_nodes, std::array{"yes"});
+  return run;
+}
+
+void NeverSeen::add_run(const OfRun& run) {
+  for (const std::string& name : run.names) seen_.insert(name);
+  for (const auto& [verb, count] : run.attempts) attempts_[verb] += count;
+}
+
+Json NeverSeen::seen_in(const Scenario& scenario, const Outcome& outcome,
+                        const hosted::SeenEvents& events) {
+  NeverSeen one;
+  one.add_run(of_run(scenario, outcome, events));
+  return one.seen();
 }
 
 void NeverSeen::add(const Json& seen) {

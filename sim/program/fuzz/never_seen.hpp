@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "sim/hosted/seen_events.hpp"
 #include "sim/scenario/document.hpp"
@@ -18,7 +19,15 @@ class NeverSeen {
   static constexpr const char* several_nodes = "several_nodes";
   static constexpr const char* faulty_nodes = "faulty_nodes";
 
-  // What a worker reports of one run, for add().
+  // What a worker reports of one run.
+  struct OfRun {
+    std::vector<std::string> names;                 // each after its kind, as in "timers retry"
+    std::map<std::string, std::uint64_t> attempts;  // by kind of operation
+  };
+  [[nodiscard]] static OfRun of_run(const Scenario& scenario, const Outcome& outcome,
+                                    const hosted::SeenEvents& events);
+  void add_run(const OfRun& run);
+  // The same as JSON, for add().
   [[nodiscard]] static Json seen_in(const Scenario& scenario, const Outcome& outcome,
                                     const hosted::SeenEvents& events);
   void add(const Json& seen);
