@@ -1,5 +1,7 @@
 #include "sim/base/json_tree.hpp"
 
+#include <array>
+
 #include "core/text/json_escaper.hpp"
 #include "core/text/parse_number.hpp"
 
@@ -54,7 +56,12 @@ class PlainTreeReader {
   }
 
   bool string(std::string& out) {
-    const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
+    static constexpr auto plain = [] {
+      std::array<bool, 256> table{};
+      for (std::size_t c = ' '; c <= '~'; ++c) table[c] = c != '"' && c != '\\';
+      return table;
+    }();
+    const auto is_plain = [](char c) { return plain[static_cast<unsigned char>(c)]; };
     return skip('"') && take(end_of_run(0, is_plain), out) && skip('"');
   }
 
@@ -90,16 +97,27 @@ class PlainTreeReader {
   std::string_view rest_;
 };
 
+void append_json_string(std::string_view value, std::string& out) {
+  static constexpr text::JsonEscaper escaper("");
+  out += '"';
+  escaper.append(value, out);
+  out += '"';
+}
+
 void write_tree(const JsonTree& tree, std::string& out) {
   const bool object = tree.kind == JsonPart::object;
   if (!object && tree.kind != JsonPart::list) {
-    out += tree.kind == JsonPart::text ? json_string(tree.scalar) : tree.scalar;
+    if (tree.kind == JsonPart::text) return append_json_string(tree.scalar, out);
+    out += tree.scalar;
     return;
   }
   out += object ? '{' : '[';
   for (const JsonTree& item : tree.items) {
     if (&item != tree.items.data()) out += ',';
-    if (object) out += json_string(item.key) + ':';
+    if (object) {
+      append_json_string(item.key, out);
+      out += ':';
+    }
     write_tree(item, out);
   }
   out += object ? '}' : ']';
@@ -134,10 +152,8 @@ std::string JsonTree::dump() const {
 }
 
 std::string json_string(std::string_view value) {
-  static constexpr text::JsonEscaper escaper("");
-  std::string out = "\"";
-  escaper.append(value, out);
-  out += '"';
+  std::string out;
+  append_json_string(value, out);
   return out;
 }
 

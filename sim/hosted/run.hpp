@@ -2,6 +2,7 @@
 #pragma once
 
 #include <fmt/format.h>
+#include <array>
 
 #include <cstdint>
 #include <functional>
@@ -94,7 +95,9 @@ struct Run {
   std::unique_ptr<Session> opened;
   std::optional<MachineFailed> failure;  // ends the run
   std::uint64_t steps = 0;
-  std::pair<Payload, byzantine::Position> located;  // the latest message; a broadcast repeats it
+  // The latest different messages. A broadcast repeats one, and each is located at least twice.
+  std::array<std::pair<Payload, byzantine::Position>, 4> located;
+  std::size_t last_located = 0;
 
   const std::optional<Service>& service = definition.description().service;
   std::optional<ServiceChecker> service_checker;

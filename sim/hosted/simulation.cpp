@@ -361,9 +361,19 @@ struct Simulated : WithServiceClients<Run> {
     static byzantine::Position position(const Simulated& protocol, const Payload& message) {
       Run& state = *protocol.run;
       const auto& locate = state.definition.description().byzantine->position;
-      if (locate && message != state.located.first)
-        state.guarded([&] { state.located = {message, locate(message)}; });
-      return state.located.second;
+      if (!locate) return {};
+      auto& located = state.located;
+      for (std::size_t age = 0; age < located.size() && !state.failure; ++age) {
+        const auto& [known, position] = located[(state.last_located - age) % located.size()];
+        if (known == message) return position;
+      }
+      state.guarded([&] {
+        byzantine::Position found = locate(message);
+        auto& [known, position] = located[++state.last_located % located.size()];
+        known = message;
+        position = std::move(found);
+      });
+      return located[state.last_located % located.size()].second;
     }
   };
 

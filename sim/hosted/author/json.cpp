@@ -149,13 +149,15 @@ bool decode_hex(std::string_view digits, std::span<std::uint8_t> bytes) {
   }();
   if (digits.size() % 2 != 0 || digits.size() > 2 * bytes.size()) return false;
   std::fill(bytes.begin(), bytes.end(), 0);
+  unsigned all = 0;
+#pragma GCC unroll 8
   for (std::size_t i = 0; i < digits.size() / 2; ++i) {
     const unsigned high = values[static_cast<std::uint8_t>(digits[2 * i])];
     const unsigned low = values[static_cast<std::uint8_t>(digits[2 * i + 1])];
-    if ((high | low) > 15) return false;
+    all |= high | low;
     bytes[i] = static_cast<std::uint8_t>(high << 4 | low);
   }
-  return true;
+  return all <= 15;
 }
 
 void read_hex(const JsonTree& json, std::span<std::uint8_t> bytes) {

@@ -35,6 +35,13 @@ std::int64_t JsonCursor::signed_number(std::int64_t most) {
 }
 
 std::uint64_t JsonCursor::number(std::uint64_t most) {
+  // Most numbers have one digit.
+  if (rest_.size() > 1 && (rest_[1] == ',' || rest_[1] == '}')) {
+    if (const auto digit = static_cast<unsigned>(rest_[0] - '0'); digit <= 9 && digit <= most) {
+      rest_.remove_prefix(1);
+      return digit;
+    }
+  }
   if (skip("0")) return 0;
   std::uint64_t value = 0;
   const char *next = rest_.data(), *const end = next + rest_.size();

@@ -60,7 +60,11 @@ class JsonCursor {
   template <class T>
   [[gnu::noinline]] void list(T& items) {
     items.clear();
-    for (open('['); next_item();) author::add_item(items, [this](auto& item) { this->read(item); });
+    open('[');
+    if constexpr (requires { items.capacity(); }) {
+      if (!rest_.starts_with(']')) items.reserve(4);
+    }
+    while (next_item()) author::add_item(items, [this](auto& item) { this->read(item); });
     close(']');
   }
   template <class T>

@@ -1,5 +1,6 @@
 #include "sim/world/byzantine/coalition.hpp"
 
+#include <algorithm>
 #include <functional>
 
 namespace lockstep::byzantine {
@@ -7,9 +8,15 @@ namespace {
 
 using sim::Treason;
 
+constexpr std::size_t most_parsed_messages = 16;
+
 template <class T>
 void move_to_front(std::deque<T>& memory, const T& item) {
-  std::erase(memory, item);
+  const auto known = std::find(memory.begin(), memory.end(), item);
+  if (known != memory.end()) {
+    if (known == memory.begin()) return;
+    memory.erase(known);
+  }
   memory.push_front(item);
   if (memory.size() > sim::TraitorPolicy::remembered_messages) memory.pop_back();
 }
@@ -51,11 +58,18 @@ void Coalition::join(const quorum::Keyring& keyring) {
 
 void Coalition::prepare(const Treason& treason) {
   replays_ = replays_ || treason.kind == Treason::Kind::replay;
-  if (treason.heard != 0) values_.try_emplace(last_key(treason.field));
+  if (treason.heard != 0 && values_.try_emplace(last_key(treason.field)).second) parsed_.clear();
 }
 
 void Coalition::hear_request(const Payload& request) {
-  if (!values_.empty()) remember(request.type, body_of(request));
+  if (values_.empty()) return;
+  auto known = std::ranges::find_if(parsed_, [&](const auto& one) { return one.first == request; });
+  if (known == parsed_.end()) {
+    if (parsed_.size() == most_parsed_messages) parsed_.pop_back();
+    collect(request.type, body_of(request), parsed_.emplace_front(request, Wanted()).second);
+    known = parsed_.begin();
+  }
+  for (const auto& [key, value] : known->second) move_to_front(values_.at(key), value);
 }
 
 void Coalition::hear_message(const Payload& message, bool is_reply) {
@@ -63,10 +77,14 @@ void Coalition::hear_message(const Payload& message, bool is_reply) {
   if (replays_) move_to_front(is_reply ? replies_ : messages_, message);
 }
 
-void Coalition::remember(const std::string& key, const JsonTree& value) {
-  if (const auto wanted = values_.find(key); wanted != values_.end())
-    move_to_front(wanted->second, value.dump());
-  for (const JsonTree& item : value.items) remember(item.key, item);
+void Coalition::collect(const std::string& key, const JsonTree& value, Wanted& wanted) const {
+  for (const auto& [name, memory] : values_) {
+    if (name != key) continue;
+    std::pair found(key, value.dump());
+    std::erase(wanted, found);  // only its last occurrence decides its place
+    wanted.push_back(std::move(found));
+  }
+  for (const JsonTree& item : value.items) collect(item.key, item, wanted);
 }
 
 std::vector<Outgoing> Coalition::alter(const Envelope& envelope, const Payload& message,

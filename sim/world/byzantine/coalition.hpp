@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/base/random.hpp"
@@ -45,7 +46,9 @@ class Coalition {
   void renew(NodeId node, const sim::Treason& treason) { policy_.reset_uses(node, treason); }
 
  private:
-  void remember(const std::string& key, const JsonTree& value);
+  // The values of a message that belong into `values_`, each with its field name.
+  using Wanted = std::vector<std::pair<std::string, std::string>>;
+  void collect(const std::string& key, const JsonTree& value, Wanted& wanted) const;
   bool execute(const sim::Treason& treason, NodeId to, std::vector<Outgoing>& out);
   bool rewrite(const sim::Treason& treason, NodeId to, Outgoing& outgoing);
   void change(const sim::Treason& treason, NodeId to, JsonTree& field) const;
@@ -62,6 +65,7 @@ class Coalition {
   std::map<std::string, std::deque<std::string>> values_;  // JSON by field name, the latest first
   std::set<std::string> misfits_;
   sim::TraitorPolicy policy_{sim::TraitorPolicy::Mode::coalition};
+  std::deque<std::pair<Payload, Wanted>> parsed_;  // most messages are heard several times
 };
 
 }  // namespace lockstep::byzantine

@@ -27,7 +27,10 @@ bool is_tagged_value(const JsonTree& value) {
 
 std::string path_of(const JsonTree& item, const JsonTree& parent, const std::string& parent_path) {
   const bool has_tag = is_tagged_value(parent) && &item == &parent.items[1];
-  return parent_path + "/" + (has_tag ? parent.items[0].scalar : item.key);
+  const std::string& key = has_tag ? parent.items[0].scalar : item.key;
+  std::string path(parent_path.size() + 1 + key.size(), '/');
+  key.copy(path.data() + parent_path.copy(path.data(), parent_path.size()) + 1, key.size());
+  return path;
 }
 
 std::string_view field_of(std::string_view path) {

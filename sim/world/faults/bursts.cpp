@@ -157,6 +157,7 @@ std::string effect_text(const Burst& burst) {
 Hold begin_burst(const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who) {
   const Burst& burst = std::get<Burst>(fault.action);
   const Hold hold{.rule = faults.bursts().add(burst, who[0], who[1])};
+  if (!faults.is_traced()) return hold;
   std::string some =
       burst.kind == Burst::Kind::delay ? "messages" : text_of(burst.ratio) + " of the messages";
   for (const std::string& kind : burst.messages) some += " " + kind;

@@ -196,8 +196,12 @@ void FaultInjector::note(const std::string& kind, const std::vector<NodeView>& b
   const bool led = std::any_of(before.begin(), before.end(), [](const NodeView& node) {
     return node.up && plays(node.role, "leader");
   });
+  auto last = met_.end();  // most nodes of a set are alike
   const auto count = [&](std::string_view role, bool writing) {
-    ++met_[{kind, role, !led ? "no leader" : writing ? "writing" : "idle"}];
+    const std::string_view phase = !led ? "no leader" : writing ? "writing" : "idle";
+    if (last == met_.end() || std::get<1>(last->first) != role || std::get<2>(last->first) != phase)
+      last = met_.try_emplace({kind, role, phase}).first;
+    ++last->second;
   };
   bool somebody = false;
   for (const EndpointSet& set : who) {

@@ -77,6 +77,7 @@ class FaultInjector {
   [[nodiscard]] bool is_node(std::uint32_t endpoint) const { return endpoint < endpoints_.nodes; }
   [[nodiscard]] std::string names(const std::vector<EndpointSet>& groups) const;
   void saw(const char* witness) { witnesses_.insert(witness); }
+  [[nodiscard]] bool is_traced() const { return listener_ != nullptr; }  // else tell() does nothing
   void tell(std::string_view kind, std::string text, const EndpointSet& who);
   // Something else that a fault does, later.
   void at(Instant when, std::function<void()> what);

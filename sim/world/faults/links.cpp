@@ -51,10 +51,8 @@ bool Links::undo(RuleId rule) {
   return std::erase_if(rules_, [rule](const Rule& r) { return r.id == rule; }) > 0;
 }
 
-bool Links::cuts(const Rule& rule, std::uint32_t from, std::uint32_t to) {
-  const auto a = rule.label[from];
-  const auto b = rule.label[to];
-  switch (rule.kind) {
+[[gnu::always_inline]] inline bool Links::separates(Kind kind, std::uint8_t a, std::uint8_t b) {
+  switch (kind) {
     case Kind::partition: return a != 0 && b != 0 && a != b;
     case Kind::cut: return (a & 1) != 0 && (b & 2) != 0;
     case Kind::isolate_both: return a != 0 || b != 0;
@@ -67,8 +65,9 @@ bool Links::cuts(const Rule& rule, std::uint32_t from, std::uint32_t to) {
 }
 
 bool Links::is_cut(std::uint32_t from, std::uint32_t to) const {
-  return std::any_of(rules_.begin(), rules_.end(),
-                     [&](const Rule& rule) { return cuts(rule, from, to); });
+  return std::any_of(rules_.begin(), rules_.end(), [&](const Rule& rule) {
+    return separates(rule.kind, rule.label[from], rule.label[to]);
+  });
 }
 
 bool Links::is_clogged(std::uint32_t from, std::uint32_t to) const {
@@ -136,26 +135,30 @@ std::vector<std::pair<std::string, std::string>> Links::blocked_ranges() const {
 std::vector<EndpointSet> Links::groups_of(const EndpointSet& nodes) const {
   if (rules_.empty())
     return nodes.empty() ? std::vector<EndpointSet>{} : std::vector<EndpointSet>{nodes};
-  const auto closed = [&](std::uint32_t a, std::uint32_t b) {
-    return is_cut(a, b) || is_clogged(a, b);
+  const auto are_apart = [&](std::uint32_t a, std::uint32_t b) {
+    for (const Rule& rule : rules_) {
+      const Kind kind = rule.kind == Kind::clog ? Kind::cut : rule.kind;
+      const std::uint8_t one = rule.label[a], other = rule.label[b];
+      if (separates(kind, one, other) || separates(kind, other, one)) return true;
+    }
+    return false;
   };
+  // The nodes of each group are moved together. The others keep their order.
+  EndpointSet order = nodes;
   std::vector<EndpointSet> groups;
-  std::vector<bool> taken(nodes.size(), false);
-  for (std::size_t first = 0; first < nodes.size(); ++first) {
-    if (taken[first]) continue;
-    taken[first] = true;
-    EndpointSet group{nodes[first]};
-    for (std::size_t reached = 0; reached < group.size(); ++reached) {
-      for (std::size_t other = 0; other < nodes.size(); ++other) {
-        const auto a = group[reached];
-        const auto b = nodes[other];
-        if (taken[other] || closed(a, b) || closed(b, a)) continue;
-        taken[other] = true;
-        group.push_back(b);
+  groups.reserve(4);
+  for (auto first = order.begin(); first != order.end();) {
+    auto end = first + 1;
+    for (auto reached = first; reached != end; ++reached) {
+      for (auto other = end; other != order.end(); ++other) {
+        if (are_apart(*reached, *other)) continue;
+        if (other != end) std::rotate(end, other, other + 1);
+        ++end;
       }
     }
-    std::sort(group.begin(), group.end());
-    groups.push_back(std::move(group));
+    if (!std::is_sorted(first, end)) std::sort(first, end);
+    groups.emplace_back(first, end);
+    first = end;
   }
   return groups;
 }

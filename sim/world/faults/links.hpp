@@ -62,7 +62,8 @@ class Links {
   RuleId add(Kind kind, std::vector<std::uint8_t> label, Duration by = {});
   [[nodiscard]] std::vector<std::uint8_t> labels(const EndpointSet& first,
                                                  const EndpointSet& second = {}) const;
-  static bool cuts(const Rule& rule, std::uint32_t from, std::uint32_t to);
+  // Whether such a rule cuts the link from an endpoint with the first label to one with the second.
+  static bool separates(Kind kind, std::uint8_t a, std::uint8_t b);
 
   Endpoints endpoints_;
   std::vector<Rule> rules_;

@@ -102,14 +102,14 @@ void draw_fault(Sketch& sketch, Phase& phase) {
   phase.remedies.insert(kind.undone_by.begin(), kind.undone_by.end());
   phase.spoils = phase.spoils || kind.spoils;
   sketch.loses_writes = sketch.loses_writes || kind.loses_writes;
-  phase.faults.push_back(fault);
+  phase.faults.push_back(std::move(fault));
 }
 
 void add_at(Phase& phase, Duration at, const char* action, const Json& value) {
   Json fault = Json::object();
   fault["at"] = to_text(at);
   fault[action] = value;
-  phase.faults.push_back(fault);
+  phase.faults.push_back(std::move(fault));
 }
 
 // So many at random, by name, and those that are left.
@@ -216,7 +216,7 @@ void draw_betrayal(Sketch& sketch, const Attacks& attacks, Phase& phase) {
   Json fault = Json::object();
   fault["at"] = dice.span(milliseconds(1), std::max(sketch.calm, milliseconds(2)));
   fault[kind->name] = kind->draw(dice, sketch.stage);
-  phase.faults.push_back(fault);
+  phase.faults.push_back(std::move(fault));
 }
 
 }  // namespace
@@ -252,7 +252,7 @@ void draw_faults(Sketch& sketch, const Attacks& attacks) {
                             {"until", to_text(std::max(sketch.calm, often * 2))},
                             {sketch.stage.always_told, "all"}});
   }
-  sketch.scenario["faults"] = phase.faults;
+  sketch.scenario["faults"] = std::move(phase.faults);
 }
 
 }  // namespace lockstep::sim

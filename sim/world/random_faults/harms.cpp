@@ -20,11 +20,21 @@ bool is_over_at_once(const FaultAction& action) {
          (spec.objection != nullptr && !spec.objection(action, true).empty());
 }
 
+Remedy remedy_in(const FaultAction& action) {
+  const std::string key = key_of(action);
+  for (const Remedy remedy : {Remedy::heal, Remedy::restart, Remedy::resume}) {
+    if (key == key_of(remedy)) return remedy;
+  }
+  return Remedy::none;
+}
+
 // One fault that strikes for the last time at `at`, with what it does to whom.
 class Damage {
  public:
   explicit Damage(const Scenario& scenario) : scenario_(scenario) {
     for (const NodeId node : scenario.down) down_.insert(node.value());
+    remedies_.reserve(scenario.faults.size());
+    for (const Fault& fault : scenario.faults) remedies_.push_back(remedy_in(fault.action));
   }
 
   Harms find() {
@@ -52,7 +62,7 @@ class Damage {
   }
   [[nodiscard]] bool helps(std::size_t i, Remedy remedy, Instant after, std::size_t place) const {
     const Fault& fault = scenario_.faults[i];
-    if (remedy == Remedy::none || key_of(fault.action) != key_of(remedy)) return false;
+    if (remedy == Remedy::none || remedies_[i] != remedy) return false;
     const Instant at = fault.from;  // of several times the first is certain only for `at`
     return fault.when == Fault::When::at && (at > after || (at == after && i >= place));
   }
@@ -71,7 +81,7 @@ class Damage {
   [[nodiscard]] std::set<std::uint32_t> not_helped(Remedy remedy, Instant after,
                                                    std::size_t place) const {
     std::set<std::uint32_t> all;
-    for (std::uint32_t n = 1; n <= scenario_.nodes; ++n) all.insert(n);
+    for (std::uint32_t n = 1; n <= scenario_.nodes; ++n) all.insert(all.end(), n);
     return whom_nothing(remedy, std::move(all), after, place);
   }
 
@@ -91,7 +101,8 @@ class Damage {
     if (crash != nullptr && crash->again > 0) return relapse(i, crash->again, at, harms);
     if (is_over_at_once(fault.action)) return;
     const Remedy remedy = spec.aftermath.undone_by;
-    const bool undone = not_helped(remedy, at, i).empty();
+    const bool undone = remedy == Remedy::heal ? first_help(remedy, at, i) < remedies_.size()
+                                               : not_helped(remedy, at, i).empty();
     if (fault.lasts) {
       if (undone) return;
       if (ends_in_time(at + *fault.lasts, harms)) return;
@@ -170,6 +181,7 @@ class Damage {
 
   const Scenario& scenario_;
   std::set<std::uint32_t> down_;
+  std::vector<Remedy> remedies_;  // that each fault is
 };
 
 }  // namespace
