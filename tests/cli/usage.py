@@ -43,6 +43,16 @@ def check_bench_fuzz(context):
     context.checks.that(
         abs(told.get("sim_seconds_per_s", 0) / max(told.get("runs_per_s", 0), 1e-9) - 20) < 0.01,
         "a run takes 20 simulated seconds", told)
+    thresholds = told.get("thresholds", {})
+    context.checks.equal(list(thresholds), ["run", "two_jobs", "two_phase_commit", "bracha"],
+                         "the thresholds of bench fuzz", answer)
+    for name, one in thresholds.items():
+        context.checks.that(one["ratio"] > 0 and one["met"] == (one["ratio"] <= one["at_most"]),
+                            f"the threshold {name} limits a ratio", told)
+    for protocol in ("two_phase_commit", "bracha"):
+        short = told["short_runs"][protocol]
+        context.checks.that(short["steps_per_cpu_s"] > short["runs_per_cpu_s"] > 0,
+                            f"bench fuzz measures a campaign of {protocol}", told)
 
 
 def check_bench_predict(context):

@@ -1,7 +1,7 @@
 #include "sim/program/bench/bare_loop.hpp"
 
 #include <array>
-#include <chrono>
+#include <ctime>
 #include <variant>
 
 #include "core/base/overloaded.hpp"
@@ -36,7 +36,7 @@ double bare_loop_ns_per_event(std::uint64_t events) {
     agenda.add(at, slot);
   };
   for (std::uint32_t i = 0; i < 40; ++i) plan(Instant(i), {i % 5, Message{{i}}});
-  const auto start = std::chrono::steady_clock::now();
+  const std::clock_t start = std::clock();
   for (std::uint64_t done = 0; done < events; ++done) {
     const auto due = agenda.pop();
     BareEvent event = pool[due.slot];
@@ -47,11 +47,11 @@ double bare_loop_ns_per_event(std::uint64_t events) {
     event.node = (event.node + 1) % 5;
     plan(due.at + Duration(1'000'000 + static_cast<std::int64_t>(random.next() & 0xFFFF)), event);
   }
-  const std::chrono::duration<double, std::nano> spent = std::chrono::steady_clock::now() - start;
+  const double spent_ns = static_cast<double>(std::clock() - start) * 1e9 / CLOCKS_PER_SEC;
   std::uint64_t sum = 0;
   for (const auto n : nodes) sum += n;
   check(sum > 0, "the bare loop did something");
-  return spent.count() / static_cast<double>(events);
+  return spent_ns / static_cast<double>(events);
 }
 
 }  // namespace lockstep::sim

@@ -1,5 +1,5 @@
 // What an event costs when nothing happens in it: a queue of small variants between five counters.
-// The floor of the bench.
+// The baseline of the benchmarks, in processor time.
 #pragma once
 
 #include <cstdint>

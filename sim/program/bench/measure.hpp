@@ -24,6 +24,18 @@ namespace lockstep::sim {
   return static_cast<double>(used.ru_maxrss) / 1024;
 }
 
+// The user and system time of this process, and of the children that it has waited for.
+[[nodiscard]] inline double cpu_seconds_with_children() {
+  double seconds = 0;
+  for (const auto process : {RUSAGE_SELF, RUSAGE_CHILDREN}) {
+    rusage used{};
+    getrusage(process, &used);
+    for (const timeval& time : {used.ru_utime, used.ru_stime})
+      seconds += static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
+  }
+  return seconds;
+}
+
 // The value whose key is in the middle, or the upper one of two. REQUIRES: at least one value.
 template <class T, class Key = std::identity>
 [[nodiscard]] T median(std::vector<T> values, Key key = {}) {

@@ -10,6 +10,7 @@
 #include "sim/program/bench/bare_loop.hpp"
 #include "sim/program/bench/measure.hpp"
 #include "sim/program/bench/python_steps.hpp"
+#include "sim/program/bench/thresholds.hpp"
 #include "sim/program/bench/words.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/terminal.hpp"
@@ -96,21 +97,37 @@ struct Start {
 };
 
 // Ten thousand Bully processes, platform and all, from nothing to the end of their first second.
-Start start_ten_thousand() {
+Start start_ten_thousand(FabricKind fabric) {
   const auto start = Clock::now();
   const Scenario scenario = parse_scenario(
       "bench", R"json({"format": 1, "title": "bench", "protocol": "bully", "nodes": 10000,
                          "duration": "1 s", "config": {"start_with_highest": true}})json");
-  const Outcome outcome = execute(scenario, FabricKind::simgrid);
+  const Outcome outcome = execute(scenario, fabric);
   const std::chrono::duration<double> spent = Clock::now() - start;
   check(outcome.verdict == RunVerdict::pass, "ten thousand processes start");
   return {spent.count(), peak_mebibytes()};
 }
 
+struct Rate {
+  double per_second = 0;
+  double bare_events = 0;  // that take as much processor time as one of the counted things
+};
+
+Rate median_rate(int runs, const Load& load, double Measured::*count, const Overrides& more = {}) {
+  std::vector<double> rates, costs;
+  for (int run = 0; run < runs; ++run) {
+    const Measured m = measure(load, FabricKind::loop, {}, more);
+    rates.push_back(m.*count / m.seconds);
+    costs.push_back(in_bare_events(m.cpu_seconds / (m.*count)));
+  }
+  return {median(rates), median(costs)};
+}
+
 struct SimBench {
-  Start ten_thousand;
-  double messages = 0, messages_wire = 0, commits = 0, sim_seconds = 0, ratio_bare = 0, bare_ns = 0;
-  double simgrid_messages = 0, simgrid_extra_us = 0;
+  Start ten_thousand, ten_thousand_on_loop;
+  Rate messages, messages_wire, commits, sim_seconds;
+  double ratio_bare = 0, bare_ns = 0;
+  double simgrid_messages = 0, simgrid_extra_us = 0, simgrid_ratio = 0;
   double digest_percent = 0, trace_percent = 0;
   std::optional<double> python_steps;
 };
@@ -119,26 +136,18 @@ SimBench bench_sim(int runs) {
   SimBench b;
   Progress progress("bench", 7);
   // First, while this process is small: a child's memory counts from what its parent holds.
-  if (simgrid_is_built()) b.ten_thousand = in_own_process(start_ten_thousand);
+  if (simgrid_is_built()) {
+    b.ten_thousand = in_own_process([] { return start_ten_thousand(FabricKind::simgrid); });
+    b.ten_thousand_on_loop = in_own_process([] { return start_ten_thousand(FabricKind::loop); });
+  }
   measure(messages_load, FabricKind::loop);  // warm-up
   progress.done(1);
-  b.messages = median_of(runs, [] {
-    const Measured m = measure(messages_load, FabricKind::loop);
-    return m.delivered / m.seconds;
-  });
-  b.messages_wire = median_of(runs, [] {
-    const Measured m = measure(messages_load, FabricKind::loop, {}, {{"network.wire", "true"}});
-    return m.delivered / m.seconds;
-  });
+  b.messages = median_rate(runs, messages_load, &Measured::delivered);
+  b.messages_wire =
+      median_rate(runs, messages_load, &Measured::delivered, {{"network.wire", "true"}});
   progress.done(2);
-  b.commits = median_of(runs, [] {
-    const Measured m = measure(commits_load, FabricKind::loop);
-    return m.commits / m.seconds;
-  });
-  b.sim_seconds = median_of(runs, [] {
-    const Measured m = measure(steady_load, FabricKind::loop);
-    return m.simulated_seconds / m.seconds;
-  });
+  b.commits = median_rate(runs, commits_load, &Measured::commits);
+  b.sim_seconds = median_rate(runs, steady_load, &Measured::simulated_seconds);
   progress.done(3);
   // In pairs, so that a drift of the machine's speed cancels.
   std::vector<double> bare, ratio, without, traced;
@@ -146,7 +155,7 @@ SimBench bench_sim(int runs) {
     const Measured full = measure(messages_load, FabricKind::loop);
     const double loop_ns = bare_loop_ns_per_event(static_cast<std::uint64_t>(full.steps));
     bare.push_back(loop_ns);
-    ratio.push_back(full.seconds * 1e9 / full.steps / loop_ns);
+    ratio.push_back(full.cpu_seconds * 1e9 / full.steps / loop_ns);
     for (int pair = 0; pair < 20; ++pair) without.push_back(digest_ratio());
     std::uint64_t lines = 0;
     RunOptions trace;
@@ -161,13 +170,15 @@ SimBench bench_sim(int runs) {
   b.trace_percent = (median(traced) - 1) * 100;
   progress.done(5);
   if (simgrid_is_built()) {
-    std::vector<double> speed, extra;
+    std::vector<double> speed, extra, slowdown;
     for (int i = 0; i < runs; ++i) {
       const Measured loop = measure_apart(scattered_load, FabricKind::loop);
       const Measured simgrid = measure_apart(scattered_load, FabricKind::simgrid);
       speed.push_back(simgrid.delivered / simgrid.seconds);
       extra.push_back((simgrid.seconds - loop.seconds) * 1e6 / simgrid.delivered);
+      slowdown.push_back(simgrid.cpu_seconds / loop.cpu_seconds);
     }
+    b.simgrid_ratio = median(slowdown);
     b.simgrid_messages = median(speed);
     b.simgrid_extra_us = median(extra);
   }
@@ -176,45 +187,59 @@ SimBench bench_sim(int runs) {
   return b;
 }
 
+std::vector<Threshold> sim_thresholds(const SimBench& b) {
+  std::vector<Threshold> all{
+      {"message", "loop: a delivered message, in bare events", b.messages.bare_events, 55},
+      {"commit", "loop: a committed entry, in bare events", b.commits.bare_events, 550},
+      {"sim_second", "loop: a simulated second, in bare events", b.sim_seconds.bare_events, 25'000},
+      {"digest", "a run with its digest, in runs without", 1 + b.digest_percent / 100, 1.1}};
+  if (simgrid_is_built()) {
+    const Start &simgrid = b.ten_thousand, &loop = b.ten_thousand_on_loop;
+    all.push_back({"simgrid", "SimGrid: a run, in runs on the loop", b.simgrid_ratio, 2.5});
+    all.push_back({"simgrid_start", "SimGrid: the start of 10000 nodes, in starts on the loop",
+                   simgrid.seconds / loop.seconds, 10});
+    all.push_back({"simgrid_memory", "SimGrid: their memory, in that on the loop",
+                   simgrid.mebibytes / loop.mebibytes, 6});
+  }
+  if (b.python_steps) {
+    all.push_back(
+        {"python_step", "Python: a step, in bare events", 1e9 / *b.python_steps / b.bare_ns, 2000});
+  }
+  return all;
+}
+
 void print_sim(const SimBench& b, int runs) {
-  const auto row = [](const char* what, const std::string& value, const char* target) {
-    fmt::print("{:<64} {:>14}   {}\n", what, value, target);
+  const auto row = [](const char* what, double value, int decimals = 0) {
+    fmt::print("{:<64} {:>14.{}f}\n", what, value, decimals);
   };
   fmt::print("5 nodes, 4 clients, every check on, trace text off; medians of {} runs\n", runs);
-  row("loop: delivered messages per second", fmt::format("{:.0f}", b.messages), "at least 1000000");
-  row("loop: the same, every message through encode and decode",
-      fmt::format("{:.0f}", b.messages_wire), "");
-  row("loop: committed entries per second (pipelined clients)", fmt::format("{:.0f}", b.commits),
-      "at least 100000");
-  row("loop: simulated seconds per second at 50 operations/s", fmt::format("{:.0f}", b.sim_seconds),
-      "at least 1500");
-  row("a bare event loop, ns per event", fmt::format("{:.1f}", b.bare_ns), "");
-  row("one step with all checks against a bare event, times", fmt::format("{:.1f}", b.ratio_bare),
-      "");
+  row("loop: delivered messages per second", b.messages.per_second);
+  row("loop: the same, every message through encode and decode", b.messages_wire.per_second);
+  row("loop: committed entries per second (pipelined clients)", b.commits.per_second);
+  row("loop: simulated seconds per second at 50 operations/s", b.sim_seconds.per_second);
+  row("a bare event loop, ns per event", b.bare_ns, 1);
+  row("one step with all checks against a bare event, times", b.ratio_bare, 1);
   if (simgrid_is_built()) {
-    row("SimGrid: delivered messages per second", fmt::format("{:.0f}", b.simgrid_messages),
-        "at least 400000");
-    row("SimGrid: extra cost over the loop, us per message",
-        fmt::format("{:.3f}", b.simgrid_extra_us), "at most 1.5");
-    row("SimGrid: 10000 Bully nodes start and run 1 s, seconds",
-        fmt::format("{:.2f}", b.ten_thousand.seconds), "at most 2");
-    row("SimGrid: the same, MiB at most", fmt::format("{:.0f}", b.ten_thousand.mebibytes),
-        "at most 500");
+    row("SimGrid: delivered messages per second", b.simgrid_messages);
+    row("SimGrid: extra cost over the loop, us per message", b.simgrid_extra_us, 3);
+    row("SimGrid: 10000 Bully nodes start and run 1 s, seconds", b.ten_thousand.seconds, 2);
+    row("SimGrid: the same, MiB at most", b.ten_thousand.mebibytes);
   }
-  row("digest: cost in percent", fmt::format("{:.1f}", b.digest_percent), "at most 10");
-  row("full trace (every step as text): cost in percent", fmt::format("{:.0f}", b.trace_percent),
-      "");
-  row("Python: steps per second of the ring election, with its checks",
-      b.python_steps ? fmt::format("{:.0f}", *b.python_steps) : "no python3", "at least 20000");
+  row("digest: cost in percent", b.digest_percent, 1);
+  row("full trace (every step as text): cost in percent", b.trace_percent);
+  const char* const python = "Python: steps per second of the ring election, with its checks";
+  b.python_steps ? row(python, *b.python_steps)
+                 : fmt::print("{:<64} {:>14}\n", python, "no python3");
+  print_thresholds(sim_thresholds(b));
 }
 
 nlohmann::ordered_json sim_json(const SimBench& b) {
   nlohmann::ordered_json out;
-  out["loop"] = {{"messages_per_s", b.messages},
-                 {"commits_per_s", b.commits},
-                 {"sim_seconds_per_s", b.sim_seconds},
+  out["loop"] = {{"messages_per_s", b.messages.per_second},
+                 {"commits_per_s", b.commits.per_second},
+                 {"sim_seconds_per_s", b.sim_seconds.per_second},
                  {"ratio_to_bare_loop", b.ratio_bare},
-                 {"messages_per_s_through_wire", b.messages_wire},
+                 {"messages_per_s_through_wire", b.messages_wire.per_second},
                  {"bare_loop_ns_per_event", b.bare_ns}};
   out["simgrid"] = nullptr;
   if (simgrid_is_built()) {
@@ -227,6 +252,7 @@ nlohmann::ordered_json sim_json(const SimBench& b) {
   out["trace"] = {{"cost_percent", b.trace_percent}};
   out["python"] = nullptr;
   if (b.python_steps) out["python"] = {{"steps_per_s", *b.python_steps}};
+  out["thresholds"] = thresholds_json(sim_thresholds(b));
   return out;
 }
 
