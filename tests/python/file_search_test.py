@@ -94,6 +94,22 @@ class Searches(FileSearch):
         setup = {"files": [SONG], "orders": [SEARCH | {"search": "other"}, *late]}
         self.assert_has(self.metrics(duration="5 s", setup=setup), searches_answered_truly=1, hit_rate=0)
 
+    def test_peers_that_find_nothing_have_not_recovered(self) -> None:
+        keys = {"nodes": 10, "duration": "15 s", "workload": {"rate": "10 /s", "stop": "12 s"},
+                "expect": {"recovers_within": "5 s"}}
+        for fault in {"isolate": "all"}, {"log_out": "all"}:
+            summary = self.summary(faults=[{"at": "3 s"} | fault], **keys)
+            self.assertIsNone(summary["figures"]["recovery_ms"])
+            self.assertIn("no search found its file after the faults", " ".join(summary["reasons"]))
+        healed = self.summary(faults=[{"at": "3 s", "isolate": "all", "for": "1 s"}], **keys)
+        self.assertIsNotNone(healed["figures"]["recovery_ms"])
+
+    def test_a_peer_that_has_the_file_does_not_raise_the_hit_rate(self) -> None:
+        load = {"rate": "10 /s", "stop": "10 s", "keys": 1, "copies": 5, "mix": {"search": 1, "fetch": 1}}
+        metrics = self.metrics(nodes=10, duration="15 s", network={"loss": "1/1"}, workload=load)
+        self.assertGreater(metrics["searches_answered_truly"], 0)
+        self.assert_has(metrics, hit_rate=0, files_finished=0)
+
     def test_without_a_request_there_is_no_rate(self) -> None:
         summary = self.summary(duration="5 s", workload={"rate": "10 /s", "start": "2 s", "operations": 9},
                                faults=[{"at": "1 s", "crash": "all"}])

@@ -68,8 +68,9 @@ void FloodRequests::started(Instant now, const flood::Flood& peer) {
 void FloodRequests::asked(Instant now, const flood::Flood& peer,
                           const Requested<flood::Request>& asked) {
   const RequestKey key{peer.self(), asked.id};
-  if (std::holds_alternative<flood::Search>(asked.request)) {
-    open_searches_[key] = tally_.search_asked(now, peer.self());
+  if (const auto* search = std::get_if<flood::Search>(&asked.request)) {
+    open_searches_[key] = tally_.search_asked(now, peer.self(), search->text,
+                                              peer.index().find(search->text) != nullptr);
   } else if (const auto* fetch = std::get_if<flood::Fetch>(&asked.request)) {
     open_fetches_[key] = fetch->title;
     tally_.fetch_asked(now, peer.self(), fetch->title, peer.index().find(fetch->title) != nullptr);

@@ -31,7 +31,11 @@ FloodTally::FloodTally(const flood::Config& config, const FloodSetup& setup)
     : setup_(setup),
       longest_search_(longest_search(config.search, setup)),
       patience_(config.search.answers_within + config.transfer.retry +
-                config.transfer.chunk_timeout) {}
+                config.transfer.chunk_timeout) {
+  for (const FloodFile& file : setup.files) {
+    if (!file.on.empty()) placed_titles_.insert(file.title);
+  }
+}
 
 FigureSpecs FloodTally::metrics() {
   using enum FigureKind;
@@ -41,7 +45,8 @@ FigureSpecs FloodTally::metrics() {
       {"searches_answered_truly", count,
        "Searches whose answer names at least one peer that really has a matching file"},
       {"searches_answered_falsely", count, "Searches whose answer has sources, but no true one"},
-      {"hit_rate", share, "Fraction of the asked searches that were answered truly"},
+      {"hit_rate", share,
+       "Fraction of the searches that were answered truly, of those whose peer lacked the file"},
       {"messages_per_search", number,
        "Mean number of query and hit messages of a search that was not refused"},
       {"first_true_hit_p50_ms", duration,
@@ -60,8 +65,12 @@ FigureSpecs FloodTally::metrics() {
        "for a fetch, had a full disk"}};
 }
 
-std::size_t FloodTally::search_asked(Instant now, NodeId peer) {
-  searches_.push_back({peer, now});
+std::size_t FloodTally::search_asked(Instant now, NodeId peer, const std::string& text,
+                                     bool is_here) {
+  searches_.push_back({.peer = peer,
+                       .asked = now,
+                       .is_local = is_here,
+                       .can_succeed = placed_titles_.contains(text)});
   return searches_.size() - 1;
 }
 
@@ -135,7 +144,7 @@ void FloodTally::add_search_metrics(Instant end, Outcome& outcome) const {
   double asked = 0, begun = 0, hits = 0, messages = 0;
   std::vector<std::int64_t> times_ns;
   for (const Search& search : searches_) {
-    if (is_cut_short && is_young(search)) continue;
+    if (search.is_local || (is_cut_short && is_young(search))) continue;
     ++asked;
     if (search.result != SearchResult::refused) ++begun;
     if (search.result == SearchResult::true_source) ++hits;
@@ -179,20 +188,39 @@ void FloodTally::add_skipped_requests(Instant end, Outcome& outcome) const {
                                   skipped, due));
 }
 
-void FloodTally::doubt_recovery(const Expect& expect, Instant calm_since, Instant end,
-                                Outcome& outcome) const {
-  const auto stuck = std::ranges::find_if(unfinished_, [&](const auto& entry) {
+bool FloodTally::has_stuck_fetch(Instant calm_since, Instant end) const {
+  return std::ranges::any_of(unfinished_, [&](const auto& entry) {
     const Fetch& fetch = entry.second;
     if (fetch.state == FetchState::failed) return fetch.changed > calm_since;
     return fetch.state == FetchState::open &&
            (fetch.changed <= calm_since || end - fetch.changed > patience_);
   });
-  if (stuck == unfinished_.end() || std::isnan(outcome.figure("recovery_ms"))) return;
+}
+
+// Without a fault, a scripted search may be meant to miss, for example because of its hop limit.
+bool FloodTally::has_only_missed_since(Instant calm_since) const {
+  if (calm_since == Instant() && std::ranges::none_of(setup_.orders, &FloodOrder::is_generated))
+    return false;
+  bool has_missed = false;
+  for (const Search& search : searches_) {
+    if (search.asked <= calm_since || search.is_local || !search.can_succeed) continue;
+    if (search.result == SearchResult::true_source) return false;
+    has_missed = has_missed || search.result != SearchResult::open;
+  }
+  return has_missed;
+}
+
+void FloodTally::doubt_recovery(const Expect& expect, Instant calm_since, Instant end,
+                                Outcome& outcome) const {
+  const bool is_stuck = has_stuck_fetch(calm_since, end);
+  if (!is_stuck && !has_only_missed_since(calm_since)) return;
+  if (std::isnan(outcome.figure("recovery_ms"))) return;
   set_figure("recovery_ms", std::nan(""), outcome);
   // The file may be out of reach through no fault of the protocol, so this is no violation.
   const auto skip = [&](const char* check) {
-    outcome.checks.skipped(check, "a fetch never finished",
-                           "keep a copy of its file within reach, or make the run longer");
+    outcome.checks.skipped(
+        check, is_stuck ? "a fetch never finished" : "no search found its file after the faults",
+        "keep a copy of its file within reach, or make the run longer");
   };
   if (expect.recovers_within) skip("recovery");
   if (expect.claims.recovers_each_within) skip("expect.recovers_each_within");

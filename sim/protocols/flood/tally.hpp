@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -35,6 +36,8 @@ class FloodTally {
     SearchResult result = SearchResult::open;
     std::optional<Instant> first_true_hit = {};
     std::uint64_t messages = 0;  // queries and hits
+    bool is_local = false;       // the peer has a file of that name itself
+    bool can_succeed = false;    // the scenario gives a file of that name to some peer
   };
 
   // `setup` outlives this.
@@ -44,7 +47,8 @@ class FloodTally {
   [[nodiscard]] static FigureSpecs metrics();
 
   // Returns the number of the search. The caller fills in the rest through search().
-  [[nodiscard]] std::size_t search_asked(Instant now, NodeId peer);
+  [[nodiscard]] std::size_t search_asked(Instant now, NodeId peer, const std::string& text,
+                                         bool is_here);
   [[nodiscard]] Search& search(std::size_t number) { return searches_.at(number); }
 
   // A fetch lasts until its file is whole on its peer, even if it takes a restart or a second
@@ -58,7 +62,7 @@ class FloodTally {
 
   void add_metrics(Instant end, Outcome& outcome) const;
   // Takes back `recovery_ms` and the checks of recovery if a fetch has given up after the last
-  // fault, or is stuck at the end.
+  // fault or is stuck at the end, or if all searches since that fault have missed their files.
   void doubt_recovery(const Expect& expect, Instant calm_since, Instant end,
                       Outcome& outcome) const;
 
@@ -71,6 +75,8 @@ class FloodTally {
   };
   using FetchKey = std::pair<NodeId, std::string>;
 
+  [[nodiscard]] bool has_stuck_fetch(Instant calm_since, Instant end) const;
+  [[nodiscard]] bool has_only_missed_since(Instant calm_since) const;
   void add_search_metrics(Instant end, Outcome& outcome) const;
   void add_fetch_metrics(Instant end, Outcome& outcome) const;
   void add_skipped_requests(Instant end, Outcome& outcome) const;
@@ -78,6 +84,7 @@ class FloodTally {
   const FloodSetup& setup_;
   Duration longest_search_;
   Duration patience_;  // for a fetch without progress
+  std::set<std::string> placed_titles_;
   std::vector<Search> searches_;
   std::map<FetchKey, Fetch> unfinished_;
   std::vector<std::int64_t> fetch_times_ns_;

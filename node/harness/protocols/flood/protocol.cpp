@@ -102,7 +102,8 @@ void FloodProtocol::search(const flood::Search& search, Instant at, NodeProcess&
   if (search.ttl != 0) target += fmt::format("&ttl={}", search.ttl);
   // It may have to wait for those before it.
   const Duration patience = config_.machine.search.answers_within * 10 + seconds(6);
-  const std::size_t number = tally_.search_asked(at, NodeId(node.place() + 1));
+  const std::size_t number =
+      tally_.search_asked(at, NodeId(node.place() + 1), search.text, has_file(node, search.text));
   node.call({.method = "GET", .target = std::move(target)}, patience,
             [this, &node, at, number, text = search.text](const net::HttpResult& result) {
               if (!is_over_) tally_.search(number).result = result_of(result);
@@ -160,13 +161,15 @@ void FloodProtocol::found(NodeProcess& node, const std::string& text, Instant at
   tell(node.now(), node.place(), "found", story_.found({at, node.now()}, text, owners));
 }
 
+bool FloodProtocol::has_file(const NodeProcess& node, const std::string& title) const {
+  return whole_.contains({node.place(), title}) ||
+         std::ranges::any_of(setup_.files, [&](const sim::FloodFile& file) {
+           return file.title == title && std::ranges::count(file.on, NodeId(node.place() + 1)) > 0;
+         });
+}
+
 void FloodProtocol::fetch(const std::string& title, Instant at, NodeProcess& node) {
-  const NodeId self(node.place() + 1);
-  const bool is_here = whole_.contains({node.place(), title}) ||
-                       std::ranges::any_of(setup_.files, [&](const sim::FloodFile& file) {
-                         return file.title == title && std::ranges::count(file.on, self) > 0;
-                       });
-  tally_.fetch_asked(at, self, title, is_here);
+  tally_.fetch_asked(at, NodeId(node.place() + 1), title, has_file(node, title));
   node.call({.method = "POST", .target = "/v1/files/" + percent_encoded(title) + "/fetch"},
             told_within, [this, &node, at, title](const net::HttpResult& result) {
               peers_.at(node.place()).wanted.emplace(title, at);

@@ -74,6 +74,7 @@ class FloodProtocol final : public Protocol {
     std::map<std::string, std::uint64_t> chunks;  // that each fetch had when it was last seen
   };
   void search(const flood::Search& search, Instant at, NodeProcess& node);
+  [[nodiscard]] bool has_file(const NodeProcess& node, const std::string& title) const;
   void fetch(const std::string& title, Instant at, NodeProcess& node);
   void found(NodeProcess& node, const std::string& text, Instant at, const nlohmann::json& answer);
   [[nodiscard]] sim::FloodTally::SearchResult result_of(const net::HttpResult& result) const;
