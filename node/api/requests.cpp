@@ -229,8 +229,12 @@ kv::Range range_in(const net::HttpRequest& request) {
 }
 
 kv::Transaction transaction_in(std::string_view body, const ETags& etags) {
-  const Json json = json_of_client(body);
+  std::string repeated;
+  const Json json = json_of_client(body, &repeated);
   const Fields fields(json, "a transaction", {"if", "then", "else", "ttl"});
+  // Only the last value would count, so a condition or a step would be dropped.
+  if (!repeated.empty())
+    throw BadRequest("a transaction repeats a field within one object; write each field once");
   kv::Transaction wish{.then = steps_in(fields, "then", etags),
                        .otherwise = steps_in(fields, "else", etags)};
   for (const Json& one : fields.list("if", kv::most_steps))

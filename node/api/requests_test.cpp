@@ -62,6 +62,8 @@ TEST_CASE("a transaction is read whole") {
 TEST_CASE("what is wrong with a transaction is said with its place") {
   const std::pair<const char*, const char*> cases[] = {
       {"[", "a transaction is not a JSON object"},
+      {R"({"if":[{"key":"a","absent":true}],"if":[]})",
+       "a transaction repeats a field within one object; write each field once"},
       {R"({"iff":[]})", R"(a transaction has an unexpected field "iff")"},
       {R"({"if":{}})", "a transaction needs a list"},
       {R"({"if":[{"key":"a"}]})", "if[0] needs one of"},

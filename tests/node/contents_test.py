@@ -115,6 +115,10 @@ def check_differences(program: pathlib.Path, ctl_program: pathlib.Path, folder: 
         said = cluster.ctl("status")
         check("member 3: its contents of the message log differ" in said.out
               and re.search(f"^contents: .*{KEYS} different", said.out, re.M), "lockstepctl names it", said.out)
+        for node in (1, 3):
+            said = cluster.ctl("backup", folder / f"backup-{node}", "--at", node)
+            check(said.code == 0 and ("may hold wrong data" in said.err) == (node == 3),
+                  f"a backup of member {node} warns only if that member differs", said)
         metrics = ask(cluster.api[1], "GET", "/metrics").body.decode()
         check(set(re.findall(r'^lockstep_contents_differ\{contents="(\w+)",member="(\d)"\} 1$', metrics, re.M))
               == {(KEYS, "3"), ("messages", "3")}, "and so do the metrics")

@@ -21,6 +21,7 @@
 #include "node/cmd/lockstepctl/order.hpp"
 #include "node/cmd/lockstepctl/servers.hpp"
 #include "node/cmd/lockstepctl/words.hpp"
+#include "node/config/value.hpp"
 #include "node/services/backup_page.hpp"
 
 namespace lockstep::ctl {
@@ -178,12 +179,28 @@ void copy_service(const Common& common, const Place& place, node::ServiceId serv
   } while (!order.body.empty());
 }
 
+// A member whose contents differ may be all that is left, so its backup is not refused.
+void warn_of_differing_contents(const Status& status) {
+  const nlohmann::json health = nlohmann::json::parse(status.json)["health"];
+  if (!health.contains("contents")) return;
+  for (const auto& one : health["contents"].items()) {
+    if (!one.value().contains("differing")) continue;
+    const nlohmann::json& differing = one.value()["differing"];
+    if (std::find(differing.begin(), differing.end(), status.id) == differing.end()) continue;
+    fmt::print(stderr,
+               "warning: the {} contents of member {} differ from another member's, so this backup "
+               "may hold wrong data; run lockstepctl status, and choose another member with --at\n",
+               node::one_line(one.key()), status.id);
+  }
+}
+
 int backup(const Common& common, const BackupWords& words) {
   BackupWriter writer(words.file);
   const Place place = words.at.empty() ? anybody(common) : place_of(common, words.at);
   const auto status =
       parse_status(ask({.place = place, .target = "/v1/status"}, common.timeout).body);
   if (!status) throw no_member_at(place);
+  warn_of_differing_contents(*status);
   const bool has_groups = nlohmann::json::parse(status->json).value("groups", false);
   if (has_groups && words.local)
     throw Stop(exit_usage,

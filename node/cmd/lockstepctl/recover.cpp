@@ -150,9 +150,9 @@ int recover(const RecoverWords& words) {
   SurvivingGroups replicas(words.folders);
   const bool is_sharded = node::is_sharded(newest.members.cluster, store);
   if ((!is_sharded || report_groups(replicas)) && is_majority(all, newest)) {
-    fmt::print(
-        "These are a majority, so they hold every acknowledged write. Start the members as they "
-        "are; nothing has to be recovered\n");
+    fmt::print("These are a majority, so they hold every acknowledged write. {}\n",
+               words.yes ? "They are recovered all the same, because of --yes"
+                         : "Start the members as they are; nothing has to be recovered");
     if (!words.yes) return exit_ok;
   } else if (words.committed > 0) {
     fmt::print(
