@@ -27,20 +27,20 @@ class Ceiling:
 
 
 CEILINGS = (
-    Ceiling(10, "lines that ask what kind the subject is",
+    Ceiling(8, "lines that ask what kind the subject is",
             "ask a member of Subject (sim/world/subject.hpp)", SEARCHES,
             r"\b(?:runs_programs|runs_maelstrom|tests_programs?|tests_servers?|of_programs|is_maelstrom|is_server"
             r'|programs_protocol_name)\b|\bprograms\.empty\(|"maelstrom"|"programs"'),
-    Ceiling(394, "names of faults as literals",
+    Ceiling(287, "names of faults as literals",
             "declare the property once, with the fault, and ask for it (docs/explanation/faults.md)", SEARCHES,
             r'"FAULT"', counts_lines=False),
-    Ceiling(35, "lines that compare a rule's name with a literal",
+    Ceiling(25, "lines that compare a rule's name with a literal",
             "declare the property in the table of rules (sim/scenario/rule_table.cpp)", ("sim/",),
             rf'{_RULE} [=!]= "|" [=!]= [\w.>-]*{_RULE}\b|{_RULE}\.(?:starts_with|ends_with)\("'),
-    Ceiling(43, "places where a search parses a scenario from text",
+    Ceiling(26, "places where a search parses a scenario from text",
             "pass on the Scenario that was parsed already, and do not print one to parse it again", SEARCHES,
             r"\b(?:parse_scenario|Document::from_text)\(", counts_lines=False),
-    Ceiling(19, "lines that decide by the words of a message",
+    Ceiling(10, "lines that decide by the words of a message",
             "give the result a typed member, such as an enum, and test that", ("sim/", "net/", "node/", "clients/"),
             rf'{_MESSAGE}\)?(?:(?:\.|->)(?:starts_with|ends_with|r?find)\(| [=!]= )"[a-z]+ [a-z]'),
 )
