@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "core/lamport/log.hpp"
 #include "node/services/messages/recovery.hpp"
 #include "node/store/groups_service.hpp"
 #include "node/store/memory_limits.hpp"

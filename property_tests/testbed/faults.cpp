@@ -9,8 +9,8 @@ namespace {
 
 // Requests, the keys of a fault's timing, and the actions that only end a fault are always allowed.
 void demand_allowed_kind(const Case& one, const std::string& kind) {
-  static const std::set<std::string> never_drawn{
-      "wipe", "flip", "misdirect", "flip_last", "lose_tail", "kill", "slow_processor"};
+  static const std::set<std::string> never_drawn{"wipe",      "flip", "misdirect",     "flip_last",
+                                                 "lose_tail", "kill", "slow_processor"};
   // Only a protocol's own declaration can forbid restarts, whereas fuzz.faults cannot.
   if (kind == "restart" && one.of_subject("declares") != true) return;
   // Without a crash, a restart is the first start of a node that begins down.

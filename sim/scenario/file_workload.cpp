@@ -19,9 +19,7 @@ std::uint32_t peers_in_share(Ratio share, std::uint32_t nodes) {
 
 }  // namespace
 
-bool takes_file_workload(const ProtocolFormat& format) {
-  return !format.search_strategies.empty();
-}
+bool takes_file_workload(const ProtocolFormat& format) { return !format.search_strategies.empty(); }
 
 FileWorkload read_file_workload(Reader& workload, const ProtocolFormat& format,
                                 std::uint32_t nodes) {

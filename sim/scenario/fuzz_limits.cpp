@@ -57,7 +57,7 @@ std::vector<std::string> faults_of_programs(const ProtocolFormat& format) {
   if (!runs_maelstrom(format)) return {};
   // Messages list the kinds that servers have too in the same order for both.
   std::vector<std::string> kinds = default_faults(FaultTraits::maelstrom);
-  std::ranges::stable_partition(kinds, [](const std::string& kind) {
+  std::stable_partition(kinds.begin(), kinds.end(), [](const std::string& kind) {
     return (fault_traits(kind).given_to & FaultTraits::servers) != 0;
   });
   return kinds;

@@ -47,17 +47,20 @@ def check_printed(checks: Checks, paper: pathlib.Path) -> None:
         return
     for name in ("report", "supplement"):
         log = (paper / f"{name}.log").read_text(errors="replace")
-        checks.that("undefined references" not in log and "Missing character" not in log, f"{name} is whole", log[-600:])
+        checks.that("undefined references" not in log and "Missing character" not in log, f"{name} is whole",
+                    log[-600:])
     pages = re.search(r"report.pdf \((\d+) page", (paper / "report.log").read_text(errors="replace"))
     checks.that(pages and int(pages[1]) <= 6, "at most six pages", pages)
 
 
 def check_draft(checks: Checks, folder: pathlib.Path) -> None:
     file = evaluation(
-        folder, {"title": "Election", "figures": ["study/figure*.json", {"spec": "study/figure.json", "title": "Other"}]},
+        folder,
+        {"title": "Election", "figures": ["study/figure*.json", {"spec": "study/figure.json", "title": "Other"}]},
         {"title": "Store", "size": "third", "figures": [str(STUDIES / "availability/figure_partition.json")]})
     done = plots(folder, "evaluate", file, "--set", "sweep.repeat=2")
-    checks.that(done.returncode == 1 and done.stdout.endswith("verdict: violated\n"), "a violation is the verdict", done)
+    checks.that(done.returncode == 1 and done.stdout.endswith("verdict: violated\n"), "a violation is the verdict",
+                done)
     checks.equal(done.stdout.count("study/scenario.json: 4 runs"), 1, "two plots share one sweep", done.stdout)
     paper = folder / "results/evaluations/own/latest/paper"
     text = (paper / "report.tex").read_text()
@@ -97,8 +100,9 @@ def check_refusals(checks: Checks, folder: pathlib.Path, program: Program) -> No
         done = plots(folder, "evaluate", evaluation(folder, section), "--out", "refused")
         checks.that(done.returncode == code and message in done.stderr, message, done)
     checks.that(not (folder / "refused").exists(), "a wrong file is refused before anything runs")
-    for outline, code, message in (({"sections": []}, 65, "at least one section"), (SCENARIO, 65, "unknown key"),
-                                   ({"sections": [{"figures": {"figure.svg": ["study"]}}]}, 66, "holds no run or sweep")):
+    for outline, code, message in (
+            ({"sections": []}, 65, "at least one section"), (SCENARIO, 65, "unknown key"),
+            ({"sections": [{"figures": {"figure.svg": ["study"]}}]}, 66, "holds no run or sweep")):
         (folder / "outline.json").write_text(json.dumps(outline))
         answer = program.run("report", "outline.json", "--template", "ieee", cwd=folder)
         checks.that(answer.code == code and message in answer.err, message, answer)

@@ -54,8 +54,8 @@ class FaultableSimulation : public Faultable {
   virtual void start(std::uint32_t node) = 0;
   virtual void skip_start(std::uint32_t node) = 0;
 
-  virtual void wipe(std::uint32_t node) = 0;  // REQUIRES: it is down
-  virtual bool flip(std::uint32_t node) = 0;  // false when there is nothing whose damage shows
+  virtual void wipe(std::uint32_t node) = 0;       // REQUIRES: it is down
+  virtual bool flip(std::uint32_t node) = 0;       // false when there is nothing whose damage shows
   virtual bool flip_last(std::uint32_t node) = 0;  // the same; REQUIRES: it is down
   struct LostTail {
     std::size_t records = 0;

@@ -66,7 +66,8 @@ class Results:
         else:
             sweep = runs.sweep(scenario, out=out / "sweeps", overrides=self.overrides, quiet=True)
             path, verdict, count = sweep.path, sweep.manifest["verdict"], len(sweep.runs)
-        print(f"  {scenario}: {count} run{'s' * (count != 1)} in {time.monotonic() - start:.1f} s: {verdict}", flush=True)
+        print(f"  {scenario}: {count} run{'s' * (count != 1)} in {time.monotonic() - start:.1f} s: {verdict}",
+              flush=True)
         remarks.repeat([path])
         self.verdicts.add(verdict)
         return path
@@ -80,7 +81,8 @@ def draw(figure: evaluation.Figure, sources: list[pathlib.Path], folder: pathlib
     file = folder / "plots" / f"{figure.name}.json"
     file.write_text(json.dumps(figure.keys, indent=2) + "\n", encoding="utf-8")
     with contextlib.redirect_stdout(io.StringIO()):
-        plot.main([os.path.relpath(file), *map(os.path.relpath, sources), f"--out={file.parent}"], repeats_remarks=False)
+        plot.main([os.path.relpath(file), *map(os.path.relpath, sources), f"--out={file.parent}"],
+                  repeats_remarks=False)
     return file.with_suffix(".svg")
 
 
