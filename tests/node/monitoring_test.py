@@ -47,6 +47,8 @@ def series_of(before, after, growing=()):
         name = series.split("{")[0]
         counts = name.endswith(("_total", "_bucket", "_count", "_sum", *growing))
         step = value - before.get(series, 0) if counts else 0
+        if step < 0:  # the member has restarted, and counts from zero
+            step = value
         first = value - time.time() * name.endswith("_time_seconds")
         yield {"series": series, "values": f"{first:f}+{step:f}x{MINUTES}"}
 
