@@ -175,7 +175,7 @@ class Campaign {
       const std::size_t queued = is_dear ? wanted : std::max(wanted, short_runs_ahead());
       while (pool_.open() < queued && scheduler_.ready() && more()) give(first_run(next_recipe()));
       if (pool_.open() == 0) break;
-      if (const auto answer = pool_.take(std::chrono::milliseconds(200)))
+      if (const auto answer = next_answer())
         scheduler_.learns() || plan_.corpus || is_dear ? take_in_order(*answer) : take(*answer);
       result_.interrupted = NotesInterrupts::came();
       result_.wall_seconds = seconds_since_start();
@@ -194,6 +194,16 @@ class Campaign {
     bool tests_shared_state;
   };
 
+  // GNU Parallel, Slurm and CI systems stop a job with a signal to each of its processes, in any
+  // order. A run that dies of that signal is no finding.
+  std::optional<WorkerAnswer> next_answer() {
+    std::optional<WorkerAnswer> answer = pool_.take(std::chrono::milliseconds(200));
+    if (answer && answer->signal == SIGTERM && !NotesInterrupts::came())
+      sleep(1);  // our own signal ends the sleep
+    if (NotesInterrupts::came()) answer.reset();
+    return answer;
+  }
+
   // Passes the answers to `take` in the order of the tasks. Stops at an interruption.
   void run_in_order(const std::vector<std::string>& tasks,
                     const std::function<void(std::size_t, const WorkerAnswer&)>& take) {
@@ -201,8 +211,7 @@ class Campaign {
     for (std::size_t given = 0, taken = 0; taken < tasks.size() && !NotesInterrupts::came();) {
       for (; given < tasks.size() && pool_.open() < pool_.wanted(); ++given)
         pool_.give(given, tasks[given]);
-      if (const auto answer = pool_.take(std::chrono::milliseconds(200)))
-        answers.emplace(answer->number, *answer);
+      if (const auto answer = next_answer()) answers.emplace(answer->number, *answer);
       for (; answers.contains(taken); answers.erase(taken++)) take(taken, answers.at(taken));
     }
   }

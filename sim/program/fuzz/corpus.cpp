@@ -199,9 +199,10 @@ void Corpus::add(const Finding& finding) {
   finding_files_[file] = {FindingFile::State::fails, kind, scenario.dump().size()};
 }
 
-std::vector<guided::CoveringRun> Corpus::new_runs() {
-  cover_.reduce();
-  std::vector<guided::CoveringRun> runs = cover_.runs();
+std::vector<guided::CoveringRun> Corpus::new_runs() const {
+  guided::StateCover reduced = cover_;  // the time of a checkpoint must not change the result
+  reduced.reduce();
+  std::vector<guided::CoveringRun> runs = reduced.runs();
   std::erase_if(runs, [](const guided::CoveringRun& run) { return !run.file.empty(); });
   return runs;
 }
@@ -236,6 +237,7 @@ void Corpus::prune_findings() {
 
 void Corpus::save_runs() {
   std::set<std::string> needed;
+  cover_.reduce();
   for (const guided::CoveringRun& run : new_runs()) {
     Json scenario = stored_scenario(Json::parse(run.scenario), plan_, runs_folder_);
     scenario.erase("protocol");

@@ -44,7 +44,7 @@ class Corpus {
   void add(const Finding& finding);
   void offer(guided::CoveringRun run) { cover_.offer(std::move(run)); }
   // The offered runs that are worth keeping.
-  [[nodiscard]] std::vector<guided::CoveringRun> new_runs();
+  [[nodiscard]] std::vector<guided::CoveringRun> new_runs() const;
   // Writes the new runs, and deletes the files that the replays have shown to be redundant.
   void save();
 

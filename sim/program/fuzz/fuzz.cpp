@@ -16,7 +16,6 @@
 #include "sim/program/common/own_command.hpp"
 #include "sim/program/common/progress_log.hpp"
 #include "sim/program/common/unused_flags.hpp"
-#include "sim/program/common/whole_files.hpp"
 #include "sim/program/fuzz/campaign.hpp"
 #include "sim/program/fuzz/campaign_remarks.hpp"
 #include "sim/program/fuzz/corpus.hpp"
@@ -294,12 +293,6 @@ void refuse_conflicting_flags(const FuzzFlags& flags) {
   }
 }
 
-int fuzz_shard(const CampaignPlan& plan, const std::string& result_file) {
-  const Json result = run_campaign_shard(plan);
-  write_whole(result_file, json_text(result), writer_mark());
-  return result.at("interrupted") == true ? exit_interrupted : exit_pass;
-}
-
 int fuzz(const FuzzFlags& flags) {
   refuse_conflicting_flags(flags);
   if (flags.junit) write_unfinished_junit(*flags.junit, flags.protocol);
@@ -310,8 +303,13 @@ int fuzz(const FuzzFlags& flags) {
     plan.corpus = &corpus.emplace(*flags.corpus, plan, writes);
   }
   if (flags.print) return print_scenario(plan, flags);
-  if (flags.shard_result) return fuzz_shard(plan, *flags.shard_result);
+  if (flags.shard_result) return run_campaign_shard(plan, *flags.shard_result) ? exit_pass : exit_interrupted;
   if (!flags.no_write) require_writable(fs::path(flags.out) / folder_of_findings(plan));
+  std::optional<ShardFolder> shards;
+  if (flags.engine != "local") {
+    plan.first = shards.emplace(plan, flags).first_seed();
+    warn_of_unmerged_findings(*shards, plan.remarks);
+  }
   if (!flags.json) {
     fmt::print("fuzz {}: seeds {}..{}\n",
                subject_of(plan).needs_scenario_file ? plan.programs : plan.protocol, plan.first,
@@ -335,14 +333,14 @@ int fuzz(const FuzzFlags& flags) {
       ticker.show(so_far);
       log.note([&] { return ticker.text(so_far); });
     };
-    result = flags.engine == "local" ? run_campaign(plan, events)
-                                     : run_distributed_campaign(plan, flags, events);
+    result = shards ? run_distributed_campaign(plan, flags, *shards, events) : run_campaign(plan, events);
     log.end(fmt::format("{} runs, {} found", result->runs, result->findings));
   }
   if (subject_of(plan).starts_processes) complete_checks(plan, *result);
   list_tolerance(plan, *result);
   if (result->findings == 0) result->never_seen.list_unanswered_operations(result->checks);
   if (corpus) corpus->save();
+  if (shards && result->incomplete.empty()) shards->remove();
   const CampaignSummary summary{plan, *result, findings.found(), flags.settings};
   if (!flags.json && !result->interrupted) print_shrunk_findings(findings.found(), flags);
   fmt::print("{}", flags.json ? summary.json().dump() + "\n" : summary.text(flags.verbose));
@@ -423,7 +421,7 @@ Word fuzz_word() {
             "percentage of seeds to run twice; exit 3 if the digests differ");
   word.flag("--stop-at N", flags.stop_at, "stop after N findings");
   word.flag("--patience N", within(flags.patience, 1, 86'400),
-            "seconds without progress until a run counts as hung");
+            "seconds without progress until a run counts as hung, or a shard's result as lost");
   word.flag("--print SEED", flags.print,
             "print the scenario generated from this seed without running it");
   word.flag("--no-write", flags.no_write,

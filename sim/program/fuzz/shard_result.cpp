@@ -1,17 +1,24 @@
 #include "sim/program/fuzz/shard_result.hpp"
 
+#include <chrono>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "core/base/digest.hpp"
+#include "sim/program/common/interrupts.hpp"
+#include "sim/program/common/whole_files.hpp"
 #include "sim/program/fuzz/corpus.hpp"
 #include "sim/program/fuzz/findings.hpp"
+#include "sim/program/fuzz/shard_folder.hpp"
 #include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
 namespace {
+
+constexpr std::chrono::minutes between_checkpoints{1};
 
 constexpr std::pair<const char*, std::uint64_t CampaignResult::*> shard_counts[] = {
     {"runs", &CampaignResult::runs},         {"twice", &CampaignResult::twice},
@@ -33,13 +40,14 @@ Json encode_finding(const Finding& finding, const CampaignPlan& plan) {
           {"times", 1}};
 }
 
-Finding decode_finding(const Json& json) {
+Finding decode_finding(const Json& json, const Json& shard) {
   Finding finding{
       json.at("seed").get<std::uint64_t>(),
       {static_cast<RunEnd::Kind>(json.at("end").get<int>()), json.at("rule").get<std::string>(),
        json.at("text").get<std::string>(), json.at("fingerprint").get<std::string>()},
       json.at("wall_seconds").get<double>()};
   finding.scenario = json.at("scenario");
+  finding.first_seed = shard.at("first_seed").get<std::uint64_t>();
   return finding;
 }
 
@@ -49,31 +57,16 @@ std::string shard_checksum(const Json& shard) {
   return std::to_string(digest.value());
 }
 
-}  // namespace
-
-Json run_campaign_shard(const CampaignPlan& plan) {
-  Json found = Json::array(), new_runs = Json::array();
-  std::map<std::string, std::vector<std::size_t>> places;  // in `found`, by fingerprint
-  CampaignEvents events;
-  // The findings that nobody would save are only counted, as repetitions of the last saved one.
-  events.found = [&](const Finding& finding) {
-    std::vector<std::size_t>& alike = places[finding.end.fingerprint];
-    if (alike.size() == saved_findings_per_kind) {
-      Json& times = found[alike.back()]["times"];
-      times = times.get<std::uint64_t>() + 1;
-      return;
-    }
-    alike.push_back(found.size());
-    found.push_back(encode_finding(finding, plan));
-  };
-  const CampaignResult result = run_campaign(plan, events);
+std::string encode_shard(const CampaignPlan& plan, const CampaignResult& result, const Json& found,
+                         bool has_finished) {
+  Json new_runs = Json::array();
   if (plan.corpus != nullptr) {
     for (const guided::CoveringRun& run : plan.corpus->new_runs())
       new_runs.push_back(Json::array({run.scenario, run.pace.ns(), Json(run.states)}));
   }
   Json shard{{"first_seed", plan.first},
              {"last_seed", result.last_seed.value_or(plan.first)},
-             {"interrupted", result.interrupted},
+             {"interrupted", !has_finished},
              {"first_undecided", result.first_undecided.value_or(0)},
              {"undecided_text", result.undecided_text},
              {"coverage", result.coverage.counts()},
@@ -89,7 +82,40 @@ Json run_campaign_shard(const CampaignPlan& plan) {
   for (const auto& [key, member] : shard_sums) shard[key] = result.*member;
   const std::string checksum = shard_checksum(shard);
   shard["checksum"] = checksum;
-  return shard;
+  return json_text(shard);
+}
+
+}  // namespace
+
+bool run_campaign_shard(const CampaignPlan& plan, const std::filesystem::path& file) {
+  const std::string own_file = file.string() + writer_mark();
+  Json found = Json::array();
+  std::map<std::string, std::vector<std::size_t>> places;  // in `found`, by fingerprint
+  auto checkpoint_due = std::chrono::steady_clock::now();
+  CampaignEvents events;
+  // The findings that nobody would save are only counted, as repetitions of the last saved one.
+  events.found = [&](const Finding& finding) {
+    std::vector<std::size_t>& alike = places[finding.end.fingerprint];
+    if (alike.size() == saved_findings_per_kind) {
+      Json& times = found[alike.back()]["times"];
+      times = times.get<std::uint64_t>() + 1;
+      return;
+    }
+    alike.push_back(found.size());
+    found.push_back(encode_finding(finding, plan));
+    if (alike.size() == 1) checkpoint_due = std::chrono::steady_clock::now();
+  };
+  events.tick = [&](const CampaignResult& so_far) {
+    if (std::chrono::steady_clock::now() < checkpoint_due) return;
+    write_whole(own_file + running_shard_extension, encode_shard(plan, so_far, found, false));
+    checkpoint_due = std::chrono::steady_clock::now() + between_checkpoints;
+  };
+  const CampaignResult result = run_campaign(plan, events);
+  const NotesInterrupts repeated_signals;  // an engine may send several
+  write_whole(result.interrupted ? own_file + stopped_shard_extension : file.string(),
+              encode_shard(plan, result, found, !result.interrupted), writer_mark());
+  std::filesystem::remove(own_file + running_shard_extension);
+  return !result.interrupted;
 }
 
 bool is_intact_shard(Json shard) {
@@ -118,8 +144,7 @@ void merge_campaign_shard(const Json& shard, const CampaignPlan& plan, const Cam
   total.points_in_recoveries += shard.value("points_in_recoveries", std::uint64_t{0});
   total.add_remarks(Remarks::from_json(shard.at("remarks")));
   for (const Json& found : shard.at("found")) {
-    Finding finding = decode_finding(found);
-    finding.first_seed = shard.at("first_seed").get<std::uint64_t>();
+    const Finding finding = decode_finding(found, shard);
     for (auto times = found.at("times").get<std::uint64_t>(); times > 0; --times)
       events.found(finding);
   }
@@ -127,6 +152,25 @@ void merge_campaign_shard(const Json& shard, const CampaignPlan& plan, const Cam
     plan.corpus->offer({run[0].get<std::string>(), Duration(run[1].get<std::int64_t>()),
                         run[2].get<std::vector<std::uint64_t>>()});
   }
+}
+
+void merge_other_attempts(const std::vector<Json>& attempts, const CampaignEvents& events,
+                          CampaignResult& total) {
+  std::set<std::pair<std::uint64_t, std::string>> known;
+  for (const Json& attempt : attempts) {
+    for (const Finding& finding : findings_of_shard(attempt)) {
+      const bool is_new = known.emplace(finding.seed, finding.end.fingerprint).second;
+      if (!is_new || &attempt == &attempts.front()) continue;
+      ++total.findings;
+      events.found(finding);
+    }
+  }
+}
+
+std::vector<Finding> findings_of_shard(const Json& shard) {
+  std::vector<Finding> findings;
+  for (const Json& found : shard.at("found")) findings.push_back(decode_finding(found, shard));
+  return findings;
 }
 
 }  // namespace lockstep::sim

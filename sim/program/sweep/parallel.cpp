@@ -29,6 +29,8 @@ std::vector<std::string> parallel_words(const EngineTask& task, const ShardedWor
   // another one, or none where nobody logged in.
   std::vector<std::string> words{"env", "PARALLEL_SHELL=/bin/sh", "parallel", "--plain",
                                  "--will-cite"};
+  // By default, an interrupted shard would have 350 ms to write its result.
+  words.insert(words.end(), {"--termseq", "TERM,5000,KILL,25"});
   if (task.jobs) words.insert(words.end(), {"--jobs", std::to_string(*task.jobs)});
   if (!task.hosts_file.empty()) {
     words.insert(words.end(), {"--sshloginfile", task.hosts_file});
@@ -53,9 +55,7 @@ EngineAnswer perform_by_parallel(const EngineTask& task, const ShardedWork& work
   Child parallel(parallel_words(task, work), {.in = input.descriptor()});
   while (!parallel.ended()) {
     if (NotesInterrupts::came()) {
-      parallel.send(SIGTERM);  // starts nothing any more
-      std::this_thread::sleep_for(std::chrono::milliseconds(100));
-      parallel.send(SIGTERM);  // ends what runs
+      parallel.send(SIGTERM);  // starts no more shards, and passes the signal on to the running ones
       return {true, ""};
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(50));

@@ -1,5 +1,6 @@
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <fstream>
@@ -18,7 +19,8 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr auto between_looks = std::chrono::milliseconds(200);
-constexpr int looks_between_questions = 5;  // the controller has others to answer
+// Each question loads the controller, so they get rarer as the job goes on: from 1 to 30 s apart.
+constexpr int fewest_looks_between_questions = 5, most_looks_between_questions = 150;
 // A shared folder may show a file some time after it was written elsewhere.
 constexpr int looks_for_latecomers = 25;
 
@@ -88,19 +90,20 @@ std::string submit(const EngineTask& task, const ShardedWork& work) {
 
 bool interrupted_while_waiting(const EngineTask& task, const ShardedWork& work,
                                const std::string& job) {
-  int look = 0, late = 0;
+  int look = 0, late = 0, next_question = 0;
   for (;; ++look) {
     std::this_thread::sleep_for(between_looks);
     const std::uint64_t files = work.count_results();
     if (task.done) task.done(files);
     if (NotesInterrupts::came()) return true;
     if (files >= work.shards) return false;
-    if (late == 0 && look % looks_between_questions != 0) continue;
+    if (late == 0 && look < next_question) continue;
     if (late > 0) {
       if (++late > looks_for_latecomers) return false;
       continue;
     }
     const auto states = states_of(job);
+    next_question = look + std::clamp(look / 2, fewest_looks_between_questions, most_looks_between_questions);
     if (!states || !states->empty()) continue;
     if (work.is_settled && work.is_settled()) return false;
     late = 1;
