@@ -6,6 +6,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import time
 import unittest
 from xml.etree import ElementTree
 
@@ -198,6 +199,34 @@ class Corpus(Campaigns):
         self.assertIn("conflict.json", corpus["warnings"][0])
         self.assertIn("--corpus", self.lockstep("fuzz", "p.py", "--corpus", "p.py", code=73))
 
+    def test_a_finding_gets_the_fixed_values_or_is_skipped(self):
+        self.protocol(PROTOCOL.replace("if BUG or", "if self.config.spare == 2 or") % False)
+        self.fuzz("1..60", "--corpus", "c", "--set", "config.spare=2", "--set", "nodes=3", "--stop-at", "1", code=1)
+        stored = self.stored(pattern="*.json")
+        self.assertEqual(self.fuzz("1", "--corpus", "c", "--set", "config.spare=2", "--stop-at", "1", code=1)["runs"], 0)
+        self.scenario(config={"spare": 1})
+        for protocol, *flags in (("p.py", "--set", "config.spare=1"), ("s.json",),
+                                 ("p.py", "--from", "s.json", "--set", "config.spare=1")):
+            findings = self.fuzz("1", "--corpus", "c", *flags, protocol=protocol)["corpus"]["findings"]
+            self.assertEqual((findings["replayed"], findings["failed"]), (1, 0), flags)
+        other = self.fuzz("1", "--corpus", "c", "--set", "nodes=4", "--set", "config.spare=1")["corpus"]
+        self.assertEqual((other["findings"]["replayed"], other["findings"]["skipped"]), (0, 1))
+        self.assertIn("1 stored finding was not replayed", other["warnings"][0])
+        self.assertEqual(self.stored(pattern="*.json"), stored)
+
+    def test_the_findings_of_a_renamed_protocol_are_named(self):
+        self.protocol(PROTOCOL % True)
+        self.fuzz("1..60", "--corpus", "c", "--stop-at", "1", code=1)
+        self.write("q.py", (self.folder / "p.py").read_text())
+        flags = ("1", "--corpus", "c", "--ignore", "few peers")
+        self.assertEqual(self.fuzz(*flags, protocol="q.py")["corpus"]["warnings"], [])
+        (self.folder / "p.py").unlink()
+        self.assertIn("c/p.py/findings has 1 finding of p.py", self.fuzz(*flags, protocol="q.py")["corpus"]["warnings"][0])
+        self.assertEqual(self.fuzz("1", "--corpus", "c", protocol="bully")["corpus"]["warnings"], [])
+        (self.folder / "c/p.py/findings").rename(self.folder / "c/q.py/findings")
+        moved = self.fuzz("1", "--corpus", "c", "--stop-at", "1", protocol="q.py", code=1)["corpus"]
+        self.assertEqual((moved["findings"]["failed"], moved["warnings"]), (1, []))
+
     def test_a_finding_is_stored_before_the_campaign_ends(self):
         self.protocol(PROTOCOL % True)
         # Only runs that pass are stored, so one must pass before the first finding.
@@ -214,6 +243,10 @@ class Corpus(Campaigns):
 
 
 class EngineTests:
+    def shards_with_findings(self):
+        return sum(bool(json.loads(file.read_text())["found"])
+                   for file in self.folder.glob("results/fuzz/p.py/shards*/*.running"))
+
     def test_the_shards_add_up_to_the_local_campaign(self):
         local, shared = (self.fuzz("1..20", *flags, protocol="bully") for flags in ([], [*self.engine, "--shards=3"]))
         self.assertEqual(shared.pop("shards"), [[1, 7], [8, 14], [15, 20]])
@@ -243,6 +276,20 @@ class Parallel(EngineTests, Campaigns):
         self.write("ssh", '#!/bin/sh\nshift 2\ncd / && exec sh -c "$*"\n')  # another host with the same files
         self.engine = ["--engine", "parallel", "--sshlogin", f"1/:,1/{self.folder}/ssh host"]
 
+    def test_ctrl_c_merges_the_findings_of_running_shards(self):
+        self.protocol(PROTOCOL % True)
+        words = ["fuzz", "p.py", "--minutes", "10", "--engine", "parallel", "--jobs", "2", "--shards", "2", "--json"]
+        with subprocess.Popen([PROGRAM, *words], cwd=self.folder, env=self.environment, stdout=subprocess.PIPE,
+                              text=True, start_new_session=True) as campaign:
+            while self.shards_with_findings() < 2:
+                self.assertIsNone(campaign.poll())
+                time.sleep(0.02)
+            os.killpg(campaign.pid, signal.SIGINT)
+            result = json.loads(campaign.communicate()[0])
+        self.assertEqual((campaign.returncode, list(result["by_fingerprint"])), (130, ["few peers"]))
+        self.assertEqual(len(result["shards"]), 2)
+        self.assertEqual(len(list(self.folder.glob("results/fuzz/p.py/shards*/*.stopped"))), 2)
+
 
 class Slurm(EngineTests, Campaigns):
     engine = ["--engine", "slurm"]
@@ -257,10 +304,44 @@ class Slurm(EngineTests, Campaigns):
 
     def test_a_lost_shard_is_no_pass(self):
         self.environment["LOST"] = "2"
-        result = self.fuzz("1..8", *self.engine, "--junit", "j.xml", code=2, protocol="bully")
+        result = self.fuzz("1..8", *self.engine, "--patience", "2", "--junit", "j.xml", code=2, protocol="bully")
         self.assertEqual(result["runs"], 6)
         self.assertIn("1 of 4 shards did not finish (2)", result["reason"])
         self.assertIsNotNone(ElementTree.parse(self.folder / "j.xml").find(".//error"))
+        self.environment["LOST"] = "1"  # which has finished, and is not needed again
+        self.assertEqual(self.fuzz("1..8", *self.engine, protocol="bully")["runs"], 8)
+        self.assertEqual(list(self.folder.glob("results/fuzz/bully/*")), [])
+
+    def test_a_result_that_appears_late_is_merged(self):
+        self.write("sbatch", '#!/bin/sh\ncat > late.sh\necho 7\n')
+        with subprocess.Popen([PROGRAM, "fuzz", "bully", "--seeds", "1..2", *self.engine, "--shards", "1", "--json"],
+                              cwd=self.folder, env=self.environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                              text=True) as campaign:
+            next(line for line in campaign.stderr if "for the results of shards 1" in line)
+            subprocess.run(["sh", "late.sh"], cwd=self.folder, env=self.environment | {"SLURM_ARRAY_TASK_ID": "1"},
+                           check=True)
+            self.assertEqual(json.loads(campaign.communicate()[0])["verdict"], "pass")
+
+    def test_findings_survive_when_everything_is_killed(self):
+        self.protocol(PROTOCOL % True)
+        words = ["fuzz", "p.py", "--minutes", "10", *self.engine, "--shards", "1", "--json"]
+        with subprocess.Popen([PROGRAM, *words], cwd=self.folder, env=self.environment,
+                              start_new_session=True) as campaign:
+            while not self.shards_with_findings():
+                self.assertIsNone(campaign.poll())
+                time.sleep(0.02)
+            os.killpg(campaign.pid, signal.SIGKILL)
+        self.environment["LOST"] = "1"
+        first_seed = int(next(self.folder.glob("results/fuzz/p.py/shards*/first_seed")).read_text())
+        again = json.loads(self.lockstep(*words, "--patience", "1", code=1))
+        self.assertEqual((again["first_seed"], again["firsts"][0]["rule"]), (first_seed, "few peers"))
+
+        self.protocol(PROTOCOL % True + "# another version")
+        changed = json.loads(self.lockstep(*words, "--patience", "1", code=2))
+        self.assertEqual(changed["runs"], 0)
+        self.assertIn("has left 1 finding", str(changed["warnings"]))
+        saved = next(self.folder.glob("results/fuzz/p.py/shards*/findings"))
+        self.assertIn("few peers", self.lockstep("run", str(saved), "--fabric", "loop", "--no-write", code=1))
 
     def test_damaged_results_are_not_merged(self):
         self.protocol(PROTOCOL % True)

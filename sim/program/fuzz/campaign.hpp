@@ -62,6 +62,7 @@ struct CampaignPlan {
   std::shared_ptr<const CrashPoints> crash_points = {};  // null if the campaign does not try each
   bool ignores_traitors = false;  // a Byzantine protocol need not meet a faulty node
   Remarks remarks = {};           // on the command line
+  Overrides set_in_base = {};  // the values of --set that `base` has, and that its variations keep
 };
 
 struct Finding {

@@ -1,6 +1,7 @@
 #include "sim/program/fuzz/corpus.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cctype>
@@ -17,6 +18,7 @@
 #include "sim/program/fuzz/subject.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/search/fuzz/pretty.hpp"
+#include "sim/world/registry.hpp"
 #include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
@@ -57,17 +59,47 @@ std::string runs_folder_name(const CampaignPlan& plan) {
   return "runs-" + hex_hash(json_text(options), 8);
 }
 
+// All entries of the folder if `extension` is null.
 std::set<fs::path> corpus_files(const fs::path& folder, const char* extension) {
   std::set<fs::path> files;
   std::error_code error;
   for (fs::directory_iterator it(folder, error), end; !error && it != end; it.increment(error)) {
-    if (it->path().extension() == extension) files.insert(it->path());
+    if (extension == nullptr || it->path().extension() == extension) files.insert(it->path());
   }
   if (error && error != std::errc::no_such_file_or_directory) {
     throw OutputError(fmt::format("{}: cannot read this folder: {}; choose another with --corpus",
                                   folder.string(), error.message()));
   }
   return files;
+}
+
+// The findings whose subject is gone. A damaged file counts only if the others show that.
+std::size_t count_orphans(const fs::path& findings, const CampaignPlan& plan) {
+  std::size_t orphans = 0, damaged = 0;
+  for (const fs::path& file : corpus_files(findings, ".json")) {
+    try {
+      if (has_lost_subject(Document::load(file).json(), plan, findings)) ++orphans;
+    } catch (const ScenarioError&) {
+      ++damaged;
+    }
+  }
+  return orphans == 0 ? 0 : orphans + damaged;
+}
+
+// A finding may come from a campaign with other values, such as a bug that was switched on.
+Json with_fixed_values(const Json& scenario, const CampaignPlan& plan) {
+  CampaignSettings settings = guided_settings(plan);
+  // restored_scenario() has given a server's finding the current `config`.
+  for (const auto& [path, value] : plan.set_in_base) {
+    if (!subject_of(plan).needs_scenario_file || !path.starts_with("config"))
+      settings.overrides.emplace_back(path, value);
+  }
+  if (settings.overrides.empty()) return scenario;
+  settings.attempts = 2;  // the last attempt would accept too many traitors
+  Json fixed = settings.draw(0, [&](std::uint64_t) { return scenario; });
+  Json same_length = fixed;  // a fixed deadline lengthens a run each time it is applied
+  same_length["duration"] = scenario.value("duration", Json());
+  return nlohmann::json(same_length) == nlohmann::json(scenario) ? scenario : fixed;
 }
 
 void make_corpus_folder(const fs::path& folder) {
@@ -97,6 +129,14 @@ Corpus::Corpus(const fs::path& folder, const CampaignPlan& plan, bool writes)
   if (writes) make_corpus_folder(folder_);
   if (plan.part != CampaignPlan::Part::seeds) {
     for (const fs::path& file : corpus_files(findings_folder_, ".json")) load_finding(file);
+    if (misfit_findings_ > 0) {
+      warnings_.push_back(fmt::format(
+          "note: {} stored finding{} not replayed, because the values of --set or of the scenario "
+          "do not "
+          "fit, such as the number of nodes; a campaign without them replays everything in {}",
+          misfit_findings_, misfit_findings_ == 1 ? " was" : "s were", findings_folder_.string()));
+    }
+    warn_of_orphans();
   }
   if (!has_dense_runs(plan)) return;
   for (const fs::path& file : corpus_files(runs_folder_, ".run")) load_run(file);
@@ -113,10 +153,38 @@ void Corpus::load_finding(const fs::path& file) {
     const std::string stem = file.stem(), suffix = "-" + content_name(stored);
     if (stem.ends_with(suffix)) known.kind = stem.substr(0, stem.size() - suffix.size());
     known.bytes = json_text(stored).size();
-    findings_.push_back({file, restored_scenario(stored, plan_, file)});
+    queue_finding(file, restored_scenario(stored, plan_, file));
   } catch (const ScenarioError& error) {
+    ++unusable_findings_;
     warnings_.push_back(fmt::format(
         "warning: a stored finding was not replayed; update or delete it: {}", error.what()));
+  }
+}
+
+// A finding that does not fit the fixed values is left to other campaigns, and is never deleted.
+void Corpus::queue_finding(const fs::path& file, const Json& scenario) {
+  try {
+    findings_.push_back({file, with_fixed_values(scenario, plan_)});
+  } catch (const ScenarioError&) {
+    ++misfit_findings_;
+    if (finding_files_.contains(file)) finding_files_.at(file).kind.clear();
+  }
+}
+
+// The corpus has a folder for each name, so a subject that is renamed starts with an empty one.
+void Corpus::warn_of_orphans() {
+  if (is_built_in(plan_.protocol) && !subject_of(plan_).needs_scenario_file) return;
+  for (const fs::path& other : corpus_files(folder_.parent_path(), nullptr)) {
+    const fs::path findings = other / findings_folder_.filename();
+    if (other == folder_ || access(findings.c_str(), R_OK) != 0 || !fs::is_directory(findings))
+      continue;
+    const std::size_t orphans = count_orphans(findings, plan_);
+    if (orphans == 0) continue;
+    warnings_.push_back(fmt::format(
+        "warning: {} has {} finding{} of {}, which no longer exists; if it was renamed to {}, move "
+        "the files to {} so that campaigns replay them, and otherwise delete them",
+        findings.string(), orphans, orphans == 1 ? "" : "s", other.filename().string(),
+        folder_.filename().string(), findings_folder_.string()));
   }
 }
 
@@ -128,7 +196,7 @@ void Corpus::borrow_finding(const fs::path& file, const Json& stored) {
     return;
   }
   try {
-    findings_.push_back({file, restored_scenario(stored, plan_, file)});
+    queue_finding(file, restored_scenario(stored, plan_, file));
   } catch (const ScenarioError&) {
     ++foreign_files_;
   }
@@ -285,7 +353,8 @@ Json Corpus::json() const {
        {{"replayed", replayed_findings_},
         {"failed", failed_findings_},
         {"undecided", undecided_findings_},
-        {"unusable", warnings_.size()},
+        {"unusable", unusable_findings_},
+        {"skipped", misfit_findings_},
         {"stored", finding_files_.size()}}},
       {"runs",
        {{"replayed", replayed_runs_}, {"unusable", unusable_runs_}, {"stored", run_files_.size()}}},

@@ -48,7 +48,7 @@ class Corpus {
   // Writes the new runs, and deletes the files that the replays have shown to be redundant.
   void save();
 
-  // One line for each finding that could not be replayed.
+  // Lines about the findings that are not replayed.
   [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
   [[nodiscard]] std::string text() const;
   [[nodiscard]] Json json() const;
@@ -63,6 +63,8 @@ class Corpus {
 
   void load_finding(const std::filesystem::path& file);
   void borrow_finding(const std::filesystem::path& file, const Json& stored);
+  void queue_finding(const std::filesystem::path& file, const Json& scenario);
+  void warn_of_orphans();
   void load_run(const std::filesystem::path& file);
   void write(const std::filesystem::path& file, const std::string& content) const;
   void prune_findings();
@@ -80,6 +82,7 @@ class Corpus {
   guided::StateCover cover_;
   std::vector<std::string> warnings_;
   std::size_t replayed_findings_ = 0, failed_findings_ = 0, undecided_findings_ = 0;
+  std::size_t unusable_findings_ = 0, misfit_findings_ = 0;
   std::size_t replayed_runs_ = 0, failed_runs_ = 0, unusable_runs_ = 0, known_states_ = 0;
 };
 

@@ -204,7 +204,8 @@ void warn_of_unmerged_findings(const ShardFolder& folder, Remarks& remarks) {
                             "the protocol has left {} finding{}; check with `{} run {} --fabric "
                             "loop`, and then delete {}",
                             files.size(), files.size() == 1 ? "" : "s", own_command(),
-                            command_argument(saved), abandoned.string()));
+                            command_argument(saved), abandoned.string()),
+                abandoned.filename());
   }
 }
 

@@ -303,7 +303,8 @@ int fuzz(const FuzzFlags& flags) {
     plan.corpus = &corpus.emplace(*flags.corpus, plan, writes);
   }
   if (flags.print) return print_scenario(plan, flags);
-  if (flags.shard_result) return run_campaign_shard(plan, *flags.shard_result) ? exit_pass : exit_interrupted;
+  if (flags.shard_result)
+    return run_campaign_shard(plan, *flags.shard_result) ? exit_pass : exit_interrupted;
   if (!flags.no_write) require_writable(fs::path(flags.out) / folder_of_findings(plan));
   std::optional<ShardFolder> shards;
   if (flags.engine != "local") {
@@ -333,7 +334,8 @@ int fuzz(const FuzzFlags& flags) {
       ticker.show(so_far);
       log.note([&] { return ticker.text(so_far); });
     };
-    result = shards ? run_distributed_campaign(plan, flags, *shards, events) : run_campaign(plan, events);
+    result = shards ? run_distributed_campaign(plan, flags, *shards, events)
+                    : run_campaign(plan, events);
     log.end(fmt::format("{} runs, {} found", result->runs, result->findings));
   }
   if (subject_of(plan).starts_processes) complete_checks(plan, *result);

@@ -35,8 +35,9 @@ std::set<fs::path> entries_of_folder(const fs::path& folder) {
   for (fs::directory_iterator it(folder, error), end; !error && it != end; it.increment(error))
     entries.insert(it->path());
   if (error && error != std::errc::no_such_file_or_directory) {
-    throw OutputError(fmt::format("{}: cannot read this folder: {}; check it, and repeat the command",
-                                  folder.string(), error.message()));
+    throw OutputError(
+        fmt::format("{}: cannot read this folder: {}; check it, and repeat the command",
+                    folder.string(), error.message()));
   }
   return entries;
 }

@@ -177,6 +177,16 @@ StoredFor stored_for(const Json& scenario, const CampaignPlan& plan,
              : StoredFor::another_subject;
 }
 
+bool has_lost_subject(const Json& scenario, const CampaignPlan& plan,
+                      const std::filesystem::path& folder) {
+  const std::string stored = stored_subject_path(scenario);
+  const bool is_file = stored.find('/') != stored.npos;
+  if (stored.empty() || is_file == subject_path(plan, folder).empty()) return false;
+  if (is_file) return stored_for(scenario, plan, folder) != StoredFor::another_subject;
+  return std::ranges::none_of(protocols(),
+                              [&](const Protocol& one) { return one.format.name == stored; });
+}
+
 Json restored_scenario(Json scenario, const CampaignPlan& plan, const std::string& file) {
   if (!scenario.is_object()) throw ScenarioError(file, {}, "top level", "expected an object");
   const bool is_foreign = stored_for(scenario, plan, std::filesystem::path(file).parent_path()) ==

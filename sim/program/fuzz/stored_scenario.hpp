@@ -24,6 +24,11 @@ enum class StoredFor : std::uint8_t { this_subject, another_subject, unknown };
 [[nodiscard]] StoredFor stored_for(const Json& scenario, const CampaignPlan& plan,
                                    const std::filesystem::path& folder);
 
+// Whether the scenario was stored for a file that is gone, or, if the campaign's protocol is
+// compiled into the simulator, for a protocol that this simulator lacks.
+[[nodiscard]] bool has_lost_subject(const Json& scenario, const CampaignPlan& plan,
+                                    const std::filesystem::path& folder);
+
 // Gives the scenario the campaign's protocol and ignored rules, and the deadlines that the protocol
 // promises now. Throws ScenarioError if the scenario is invalid or no longer fits the protocol.
 [[nodiscard]] Json restored_scenario(Json scenario, const CampaignPlan& plan,

@@ -167,6 +167,8 @@ void take_scenario(const std::string& file, const Scenario& base, const Override
   for (const auto& [path, text] : given) {
     if (!subject_of(plan).needs_scenario_file && is_key_of({"expect", "calm"}, top_key(path)))
       fix_value(path, text, plan, plan.settings.overrides);
+    if (!is_key_of({"expect", "calm", "faults", "duration", "until", "edits"}, top_key(path)))
+      plan.set_in_base.emplace_back(path, text);
   }
   plan.strict = base.expect.strict;
 }

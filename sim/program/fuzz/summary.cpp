@@ -201,7 +201,8 @@ std::string CampaignSummary::text(bool verbose) const {
     for (const auto& [first, last] : result.shards) out += fmt::format(" {}..{}", first, last);
     out += "\n";
   }
-  if ((result.findings > 0 || result.interrupted) && !result.incomplete.empty()) out += result.incomplete + "\n";
+  if ((result.findings > 0 || result.interrupted) && !result.incomplete.empty())
+    out += result.incomplete + "\n";
   if (plan.corpus != nullptr) out += plan.corpus->text();
   for (const std::string& line : remark_lines(plan, result, verbose)) out += line + "\n";
   if (!settings.empty()) out += fmt::format("settings: {}\n", fmt::join(settings, ", "));

@@ -55,7 +55,8 @@ EngineAnswer perform_by_parallel(const EngineTask& task, const ShardedWork& work
   Child parallel(parallel_words(task, work), {.in = input.descriptor()});
   while (!parallel.ended()) {
     if (NotesInterrupts::came()) {
-      parallel.send(SIGTERM);  // starts no more shards, and passes the signal on to the running ones
+      parallel.send(
+          SIGTERM);  // starts no more shards, and passes the signal on to the running ones
       return {true, ""};
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(50));

@@ -103,7 +103,8 @@ bool interrupted_while_waiting(const EngineTask& task, const ShardedWork& work,
       continue;
     }
     const auto states = states_of(job);
-    next_question = look + std::clamp(look / 2, fewest_looks_between_questions, most_looks_between_questions);
+    next_question =
+        look + std::clamp(look / 2, fewest_looks_between_questions, most_looks_between_questions);
     if (!states || !states->empty()) continue;
     if (work.is_settled && work.is_settled()) return false;
     late = 1;
