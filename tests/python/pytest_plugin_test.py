@@ -102,6 +102,17 @@ class Plugin(Project):
         self.write("pytest.ini", "[pytest]\nlockstep_scenarios = **/*.json\n")
         self.assertEqual(re.findall(r"(?m)^\S+::scenario$", self.pytest("--collect-only")), ["a.json::scenario"])
 
+    def test_a_folder_is_searched_with_its_subfolders(self):
+        for name in ("deep/er/a.json", "deep/damaged.json", "corpus/b.json", ".hidden/c.json", "venv/d.json"):
+            (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
+            self.write(name, "{" if "damaged" in name else '{"format": 1}')
+        self.write("venv/pyvenv.cfg", "")
+        self.write("package.json", "{}")
+        self.write("pytest.ini", (ROOT / "tools/new/python/pytest.ini").read_text().partition("lockstep_protocols")[0])
+        output = self.pytest("--collect-only")
+        self.assertEqual(sorted(re.findall(r"(?m)^(\S+)::scenario$", output)), ["deep/damaged.json", "deep/er/a.json"])
+        self.assertIn("not run: package.json (no scenario)", output)
+
     def test_a_file_in_both_settings_is_run_and_fuzzed(self):
         self.protocol(PROTOCOL % False)
         self.scenario(expect={"violates": "few peers"})

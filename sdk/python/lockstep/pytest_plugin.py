@@ -37,12 +37,14 @@ STRICT_HELP = "fail a scenario, campaign or search if a declared check was never
 # The test that each setting asks for.
 TESTS = {"lockstep_scenarios": "scenario", "lockstep_protocols": "campaign", "lockstep_searches": "search"}
 CONFIGURED = pytest.StashKey[dict[pathlib.Path, list[str]]]()  # the tests of each file that the settings name
+OTHER_FILES = pytest.StashKey[list[pathlib.Path]]()  # the JSON files in the named folders that are no scenarios
+SKIPPED_FOLDERS = ("results", "corpus", "node_modules")
 MAX_LISTED_FILES = 10
 OUTPUT = "results/pytest"
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addini("lockstep_scenarios", "patterns of the scenario files to run as tests", type="args")
+    parser.addini("lockstep_scenarios", "folders or patterns of the scenario files to run as tests", type="args")
     parser.addini("lockstep_protocols", "patterns of the protocol or scenario files to fuzz as tests", type="args")
     parser.addini("lockstep_searches", "patterns of the scenario files to explore as tests", type="args")
     group = parser.getgroup("lockstep")
@@ -57,13 +59,40 @@ def _settings_folder(config: pytest.Config) -> pathlib.Path:
     return config.inipath.parent if config.inipath else config.rootpath
 
 
+def _json_files_below(folder: pathlib.Path) -> Iterator[pathlib.Path]:
+    """Leaves out the same folders as `lockstep run`, and those of installed packages."""
+    for path in sorted(folder.iterdir()):
+        if not path.is_dir():
+            if path.suffix.lower() == ".json":
+                yield path
+        elif not (path.name.startswith(".") or path.name in SKIPPED_FOLDERS or path.is_symlink()
+                  or any((path / name).exists() for name in ("pyvenv.cfg", "conda-meta", "ro-crate-metadata.json"))):
+            yield from _json_files_below(path)
+
+
+def _may_be_scenario(path: pathlib.Path) -> bool:
+    """A damaged or unreadable file counts as a scenario, so that its test reports the mistake."""
+    try:
+        keys = json.loads(path.read_bytes())
+    except (OSError, ValueError):  # a scenario may also have comments
+        return True
+    return isinstance(keys, dict) and "round_trip" not in keys and (
+        "format" in keys or "extends" in keys or {"title", "protocol"} <= keys.keys())
+
+
 def pytest_configure(config: pytest.Config) -> None:
     files: dict[pathlib.Path, list[str]] = {}
     config.stash[CONFIGURED] = files
+    config.stash[OTHER_FILES] = []
     folder = _settings_folder(config)
     for setting, test in TESTS.items():
         for pattern in config.getini(setting):
-            matches = sorted(folder.glob(os.path.relpath(folder / pattern, folder)))
+            if test == "scenario" and (folder / pattern).is_dir():
+                below = list(_json_files_below(folder / pattern))
+                matches = [path for path in below if _may_be_scenario(path)]
+                config.stash[OTHER_FILES] += sorted(set(below) - set(matches))
+            else:
+                matches = sorted(folder.glob(os.path.relpath(folder / pattern, folder)))
             # A broken link becomes a test that fails. The plugin's own output matches only a pattern that names it.
             found = [path for path in matches if not path.is_dir()
                      and (OUTPUT in pattern or not path.is_relative_to(config.rootpath / OUTPUT))]
@@ -270,10 +299,13 @@ def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> Non
     ran = {report.nodeid.partition("::")[0] for report in reports}
     left_out = [name for path in config.stash[CONFIGURED]
                 if (name := os.path.relpath(path, config.rootpath)) not in ran and not _is_selected(config, path)]
-    if left_out:
-        more = f" and {len(left_out) - MAX_LISTED_FILES} more" if len(left_out) > MAX_LISTED_FILES else ""
-        lines.append(f"not run: {', '.join(left_out[:MAX_LISTED_FILES])}{more} (ignored, or outside the selected "
-                     "paths); name a file on the command line to run it")
+    others = [os.path.relpath(path, config.rootpath) for path in config.stash[OTHER_FILES]
+              if path not in config.stash[CONFIGURED]]
+    for names, reason in ((left_out, "(ignored, or outside the selected paths); name a file on the command line to "
+                                     "run it"), (others, '(no scenario); a scenario has the key "format"')):
+        more = f" and {len(names) - MAX_LISTED_FILES} more" if len(names) > MAX_LISTED_FILES else ""
+        if names:
+            lines.append(f"not run: {', '.join(names[:MAX_LISTED_FILES])}{more} {reason}")
     if lines:
         terminalreporter.section("not checked by Lockstep", yellow=True)
         terminalreporter.write_line("\n".join(lines))
