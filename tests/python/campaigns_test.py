@@ -278,7 +278,7 @@ class Parallel(EngineTests, Campaigns):
 
     def test_ctrl_c_merges_the_findings_of_running_shards(self):
         self.protocol(PROTOCOL % True)
-        words = ["fuzz", "p.py", "--minutes", "10", "--engine", "parallel", "--jobs", "2", "--shards", "2", "--json"]
+        words = ["fuzz", "p.py", "--minutes", "10", *self.engine, "--shards", "2", "--json"]
         with subprocess.Popen([PROGRAM, *words], cwd=self.folder, env=self.environment, stdout=subprocess.PIPE,
                               text=True, start_new_session=True) as campaign:
             while self.shards_with_findings() < 2:

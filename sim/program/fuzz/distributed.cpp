@@ -233,6 +233,7 @@ CampaignResult run_distributed_campaign(const CampaignPlan& plan, const FuzzFlag
       if (!folder.is_continued()) folder.remove();
       throw;
     }
+    if (total.interrupted) write_whole(folder.path() / stop_request_name, "");
     total.interrupted = await_shards(folder.path(), seeds.size(), plan.patience, total.interrupted);
   }
 
@@ -248,8 +249,9 @@ CampaignResult run_distributed_campaign(const CampaignPlan& plan, const FuzzFlag
         fmt::format("{} of {} shards did not finish ({}); {}repeat the command to continue",
                     unfinished.size(), seeds.size(), ranges_text(unfinished), advice);
   }
-  total.wall_seconds =
-      std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
+  // Shards that ran before this call took time too, and nothing says that they ran side by side.
+  const std::chrono::duration<double> waited = std::chrono::steady_clock::now() - start;
+  total.wall_seconds = std::max(waited.count(), folder.is_continued() ? total.wall_seconds : 0);
   return total;
 }
 

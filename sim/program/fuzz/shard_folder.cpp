@@ -144,6 +144,7 @@ bool ShardFolder::take_over(const fs::path& folder) {
     if (file.extension() == running_shard_extension || file.extension() == stopped_shard_extension)
       mark_as_earlier(file);
   }
+  fs::remove(folder / stop_request_name);
   path_ = folder;
   first_seed_ = first_seed;
   is_continued_ = true;

@@ -2,6 +2,7 @@
 // stays until every shard has finished, so that the same command can continue the campaign.
 //
 //   shard.sh, first_seed     what the shards run
+//   stop                     asks the shards to stop, in case a signal does not reach them
 //   N.json                   the result of shard N, once it has finished
 //   N.json.<writer>.running  its result so far
 //   N.json.<writer>.stopped  its result when it was interrupted
@@ -21,6 +22,7 @@ namespace lockstep::sim {
 
 inline constexpr const char* running_shard_extension = ".running";
 inline constexpr const char* stopped_shard_extension = ".stopped";
+inline constexpr const char* stop_request_name = "stop";
 
 struct ShardFiles {
   bool has_finished = false, has_stopped = false, is_running = false;

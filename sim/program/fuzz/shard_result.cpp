@@ -1,6 +1,7 @@
 #include "sim/program/fuzz/shard_result.hpp"
 
 #include <chrono>
+#include <csignal>
 #include <map>
 #include <set>
 #include <string>
@@ -26,6 +27,7 @@ constexpr std::pair<const char*, std::uint64_t CampaignResult::*> shard_counts[]
     {"findings", &CampaignResult::findings}, {"timed_out", &CampaignResult::timed_out}};
 constexpr std::pair<const char*, double CampaignResult::*> shard_sums[] = {
     {"simulated_seconds", &CampaignResult::simulated_seconds},
+    {"wall_seconds", &CampaignResult::wall_seconds},
     {"messages", &CampaignResult::messages},
     {"steps", &CampaignResult::steps}};
 
@@ -105,7 +107,14 @@ bool run_campaign_shard(const CampaignPlan& plan, const std::filesystem::path& f
     found.push_back(encode_finding(finding, plan));
     if (alike.size() == 1) checkpoint_due = std::chrono::steady_clock::now();
   };
+  double stop_check_due = 0;
   events.tick = [&](const CampaignResult& so_far) {
+    if (so_far.wall_seconds >= stop_check_due) {
+      stop_check_due = so_far.wall_seconds + 1;
+      std::error_code unreachable;  // writing the result will report that
+      if (std::filesystem::exists(file.parent_path() / stop_request_name, unreachable))
+        (void)std::raise(SIGTERM);
+    }
     if (std::chrono::steady_clock::now() < checkpoint_due) return;
     write_whole(own_file + running_shard_extension, encode_shard(plan, so_far, found, false));
     checkpoint_due = std::chrono::steady_clock::now() + between_checkpoints;
