@@ -338,6 +338,8 @@ simulator_test(adapters.pysyncobj full libraries/adapters_test.py WITH PySyncObj
 simulator_test(adapters.etcd full libraries/adapters_test.py WITH Etcd PACKAGES etcd-raft)
 simulator_test(adapters.libraft full libraries/adapters_test.py WITH Libraft PACKAGES libraft)
 lockstep_test(adapters.over_tcp full WAITS PACKAGES pysyncobj RUN libraries/lost_write_test.py)
+simulator_test(mutants.protocol default mutants/protocol_test.py WITH Quick)
+simulator_test(mutants.protocol_cases full mutants/protocol_test.py WITH Cases)
 simulator_test(mutants.examples default python/examples_test.py)
 simulator_test(studies default studies/studies_test.py)
 simulator_test(evaluate default studies/evaluate_test.py PACKAGES plot report)

@@ -3,6 +3,7 @@
 scratch copy of the sources, built, attacked, and the first finding is shrunk. Called by
 `./lockstep mutants`; docs/how-to/work_on_the_fuzzer.md says what a patch is and how to read the table.
 `./lockstep mutants examples` measures the bugs of the Python examples instead.
+`./lockstep mutants FILE.py` plants bugs in your own protocol; add --help for its options.
 
 Exit codes: 0 every mutant was killed in every campaign, 1 one lives, does not apply or does not
 build, 64 usage, 70 the unmutated program does not build or run, 130 interrupted.

@@ -29,7 +29,7 @@ completion() {
   local row names=()
   for row in "${rows[@]}"; do
     read_row "$row"
-    if [[ -n $summary ]] && is_available; then names+=("$name"); fi
+    if [[ -n $summary && " ${names[*]} " != *" $name "* ]] && is_available; then names+=("$name"); fi
   done
   exec "$programs/lockstep" --completion "$@" "${names[@]}"
 }
@@ -67,6 +67,12 @@ check_demo_name() {
   exit 64
 }
 
+names_python_file() {
+  local word
+  for word in "$@"; do [[ ${word,,} != *.py ]] || return 0; done
+  return 1
+}
+
 dispatch() {
   local row found='' words=1
   case ${1:-} in
@@ -75,6 +81,7 @@ dispatch() {
   esac
   for row in "${rows[@]}"; do
     case $row in
+      "$1|FILE.py|"*) if names_python_file "$@" || { read_row "$found" && ! is_available; }; then found=$row; fi ;;
       "$1|"*) found=$row ;;
       "$1 ${2:-}|"*) found=$row words=2 ;;
     esac

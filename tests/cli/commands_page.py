@@ -11,14 +11,15 @@ import sys
 
 PAGE = pathlib.Path(__file__).resolve().parent.parent.parent / "docs/reference/commands.md"
 SIBLINGS = {"ctl": "lockstepctl", "node": "lockstepd", "serve": "lockstep-serve", "bench node": "lockstep-bench-node"}
+SCRIPTS = {"cluster": "cluster_command.py", "mutants": "mutants_protocol.py"}
 # A heading, and the first block of text before the next one.
 BLOCK = re.compile(r"^(?P<head>##+ (?P<word>.+)\n(?:(?!#|```).*\n)*)```text\n(?:(?!```).*\n)*```\n", re.M)
 
 
 def help_of(program, word):
     """What --help prints of that word; None where its program is not built."""
-    if word == "cluster":
-        script = PAGE.parents[2] / "tools/cluster_command.py"
+    if word in SCRIPTS:
+        script = PAGE.parents[2] / "tools" / SCRIPTS[word]
         return subprocess.check_output([sys.executable, "-B", script, "--help"], encoding="utf-8")
     path = pathlib.Path(program)
     words = [] if word in SIBLINGS or word == "Exit codes" else word.split()

@@ -29,7 +29,8 @@ WITHOUT_TRANSCRIPT = {
     "maelstrom": "it needs ptrace; the manual's page shows its output, which pages.commands checks",
     **dict.fromkeys(("cluster", "node", "serve", "ctl", "agenda"),
                     "it needs real nodes; the manual's pages show its output, which pages.commands checks"),
-    **dict.fromkeys(("demo", "mutants", "library", "test", "install", "package", "wheel"), "it builds programs"),
+    **dict.fromkeys(("demo", "library", "test", "install", "package", "wheel"), "it builds programs"),
+    "mutants": "it runs many campaigns; the manual's page shows its output, which pages.commands checks",
     "evaluate": "it prints measured times; the test evaluate checks its output",
     "reproduce": "it takes minutes, and writes results/paper",
 }

@@ -46,6 +46,8 @@ def check_packages(folder):
     check("lockstep-node" in lockstep("run", story, "--on", "processes").stderr, "lockstepd is another package")
     check("lockstep-dev" in lockstep("new", "my_ring").stderr, "so are the headers")
     check(lockstep("new", "my_ring", "--python").returncode == 0, "a protocol in Python needs neither")
+    planted = lockstep("mutants", "my_ring/my_ring.py", "--changes", "1", "--seeds", "1..20")
+    check("changes: 1 " in planted.stdout, "mutants plants a bug in it", planted.stdout + planted.stderr)
     real = lockstep("run", "my_ring/first.json", "--on", "processes", "--set", "duration=1 s", "--set", "faults=[]",
                     "--set", "expect={}")
     check("verdict: pass" in real.stdout, "and runs on real nodes", real)

@@ -149,6 +149,14 @@ has calls 'dpkg-query'
 has calls "python3 -B $repo/tools/mutants.py figure_8 --seeds 5"
 lacks calls 'ninja -C'
 
+fresh 'mutants with a Python file builds the fuzzer, wherever the file is named'
+ln -s stub "$stubs/python3"
+action python3 'exit 2'
+entry mutants --strict vote.py --jobs 1
+is 'exit code' "$code" 2
+has calls 'lockstep-fuzz'
+has calls "python3 -B $repo/tools/mutants_protocol.py --strict vote.py --jobs 1"
+
 fresh 'mutants examples builds the simulator for its script'
 ln -s stub "$stubs/python3"
 action python3 'exit 1'
@@ -229,8 +237,11 @@ for case in 'run a:lockstep run a' 'bench sim:lockstep bench sim' 'serve a:locks
   # shellcheck disable=SC2086  # several words
   installed ${case%:*}
   has calls "${case#*:}"
-  lacks calls mutants
+  lacks calls reproduce
 done
+ln -s stub "$stubs/python3"
+installed mutants --help
+has calls 'tools/mutants_protocol.py --help'
 installed --help
 has out '  lockstep run FILE'
 lacks out 'checkout'

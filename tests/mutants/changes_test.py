@@ -34,6 +34,10 @@ class Changes(unittest.TestCase):
                 "local = a": set()}.items():
             self.assertEqual(results(handler(line)), expected, line)
 
+    def test_numbers_in_messages(self) -> None:
+        source = "class Vote:\n    name: str\n    term: int\n" + handler("return Vote(a, b), Vote(b, term=a.term)")
+        self.assertEqual(results(source), {"Vote(a, b + 1)", "Vote(b, term=a.term + 1)"})
+
     def test_what_serves_the_checks_stays(self) -> None:
         source = handler("assert a < b", "self.notify(Decided(a + 1))", "if a < b: raise Error")
         self.assertEqual(results(source), set())
@@ -75,6 +79,9 @@ class Attack(Adversary):
 """
         self.assertEqual({change.before for change in changes_of(source)}, {"a + 1", "self.n + 7", "self.n + 10"})
         self.assertEqual(changes_of_files({"a.py": source}).shared, ["both", "last", "result", "term_at"])
+
+    def test_a_machine_with_an_unknown_base(self) -> None:
+        self.assertEqual(results("class Node(Installed):\n    @on_timer\n    def tick(self): self.go()\n"), {"pass"})
 
     def test_modules_know_each_other(self) -> None:
         found = changes_of_files({"main.py": "@invariant\ndef check(cluster): return rules.both(1) < 2\n",

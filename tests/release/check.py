@@ -151,6 +151,7 @@ class Release(unittest.TestCase):
                 ("lockstep demo elections", 64, "choose one of store"),
                 ("python running.py", 0, "both clusters work"),
                 ("lockstep program", 0, "etcd_lease"),
+                ("lockstep new mine --python; lockstep mutants mine/mine.py --changes 1", 0, "changes: 1 "),
                 ("lockstep explore scenarios/two_phase_commit/every_order.json", 0, "verdict: complete"),
                 ("lockstep sweep scenarios/raft/paper_wan_elections.json --set sweep.repeat=2", 0, "runs.csv"),
                 ("lockstep bundle results/sweeps/* -o all.tar.zst; lockstep replay all.tar.zst", 0, "same"),

@@ -13,7 +13,7 @@ A change keeps all line numbers, and the same source always gives the same list.
 import ast
 import itertools
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 
 from .machine_code import assigned_by, last_name, machine_code
@@ -32,7 +32,7 @@ OTHER_OPERATOR: dict[type, str] = {ast.Add: "-", ast.Sub: "+", ast.BitOr: "&", a
 class Change(NamedTuple):
     line: int
     column: int  # from 1, in characters
-    kind: str  # "comparison", "condition", "statement", "arithmetic", "call" or "constant"
+    kind: str  # "comparison", "condition", "statement", "arithmetic", "call", "constant" or "field"
     before: str  # the code that changes, on one line
     after: str
     start: int  # `text` replaces source[start:end]
@@ -85,11 +85,20 @@ def is_call_of(node: ast.expr, name: str) -> bool:
     return isinstance(node, ast.Call) and last_name(node) == name
 
 
+def fields_of_classes(trees: Iterable[ast.Module]) -> dict[str, dict[str, str]]:
+    """The type of each field, for the classes that inherit no positional fields."""
+    return {node.name: {last_name(field.target): last_name(field.annotation)
+                        for field in node.body if isinstance(field, ast.AnnAssign)}
+            for tree in trees for node in tree.body
+            if isinstance(node, ast.ClassDef) and set(map(last_name, node.bases)) <= {"NamedTuple", "Signed"}
+            and not any(getattr(member, "name", "") == "__init__" for member in node.body)}
+
+
 class Editor:
     """Finds the changes in the functions of one file."""
 
-    def __init__(self, source: str) -> None:
-        self.source = source
+    def __init__(self, source: str, fields: dict[str, dict[str, str]]) -> None:
+        self.source, self.fields = source, fields
         self.line_starts = [int(source.startswith("\ufeff")), *(end.end() for end in LINE_END.finditer(source))]
 
     def offset(self, line: int, byte: int) -> int:
@@ -149,6 +158,14 @@ class Editor:
                 for side in (node.left, node.right)):
             yield from self.operator("arithmetic", node, node.left, node.right, OTHER_OPERATOR[type(node.op)])
 
+    def wrong_fields(self, node: ast.Call) -> Iterator[Change]:
+        """Adds one to a number in a new message or record."""
+        types = self.fields[last_name(node)]
+        for name, value in [*zip(types, node.args), *((keyword.arg, keyword.value) for keyword in node.keywords)]:
+            if types.get(name or "") == "int" and isinstance(value, (ast.Name, ast.Attribute, ast.Subscript)):
+                end = self.span(value)[1]
+                yield self.edit("field", node, end, end, " + 1")
+
     def of_node(self, node: ast.AST, is_condition: bool, creates_state: bool) -> Iterator[Change]:
         match node:
             case ast.If(test=test) | ast.IfExp(test=test):
@@ -167,6 +184,8 @@ class Editor:
             case ast.Call() if last_name(node) in OTHER_CALL and not isinstance(node.func, (ast.Call, ast.Subscript)):
                 end = self.span(node.func)[1]
                 yield self.edit("call", node, end - len(last_name(node)), end, OTHER_CALL[last_name(node)])
+            case ast.Call() if last_name(node) in self.fields:
+                yield from self.wrong_fields(node)
             case ast.Assign(value=ast.Constant(value=bool(value)) as constant) | ast.Return(
                     value=ast.Constant(value=bool(value)) as constant):
                 yield self.edit("constant", node, *self.span(constant), str(not value))
@@ -211,9 +230,10 @@ def changes_of_files(sources: Mapping[str, str]) -> Changes:
     """`sources` has the text of each module of one protocol, by the name of its file."""
     trees = {file: ast.parse(source.removeprefix("\ufeff"), file) for file, source in sources.items()}
     code = machine_code(list(trees.values()))
+    fields = fields_of_classes(trees.values())
     by_file = {}
     for file, tree in trees.items():
-        editor, nodes = Editor(sources[file]), set(ast.walk(tree))
+        editor, nodes = Editor(sources[file], fields), set(ast.walk(tree))
         found = {(change.start, change.end, change.text): change
                  for function in code.own if function in nodes for change in editor.of_function(function)}
         by_file[file] = sorted(found.values())

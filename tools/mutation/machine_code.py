@@ -46,6 +46,11 @@ def functions_of(definition: Definition) -> list[ast.FunctionDef]:
     return [function for member in definitions_in(definition) for function in functions_of(member)]
 
 
+def functions_among(nodes: Iterable[ast.AST]) -> set[ast.FunctionDef]:
+    return {function for node in nodes if isinstance(node, (ast.FunctionDef, ast.ClassDef))
+            for function in functions_of(node)}
+
+
 class Names:
     """The definitions of all modules of a protocol. Equal names in different modules stand for each other."""
 
@@ -122,7 +127,10 @@ def assigned_by(statement: ast.Assign | ast.AnnAssign | ast.AugAssign | ast.Dele
 
 def machine_code(trees: list[ast.Module]) -> MachineCode:
     names = Names(trees)
-    machines = names.with_bases(names.derived_from(MACHINE_BASES))
+    # A class with handlers is a machine even if its base comes from an installed package.
+    machines = names.with_bases(names.derived_from(MACHINE_BASES) + [
+        one for one in names.classes
+        if any(names.decorators(method) & HANDLER_DECORATORS for method in functions_of(one))])
     reached = names.used_by_machines(machines)
     # A decorated function that no machine uses may be a check with a decorator of the user's own.
     checks: list[ast.AST] = [one for one in names.top if names.decorators(one) & CHECK_DECORATORS
@@ -135,8 +143,7 @@ def machine_code(trees: list[ast.Module]) -> MachineCode:
     # A service's model judges the history, and never sees a machine.
     judges = names.used_by_checks(checks, names.classes) | names.used_by_checks(
         models, [one for one in names.classes if one not in machines])
-    protected = {function for one in judges if isinstance(one, Definition) for function in functions_of(one)}
-    unused = {function for one in (*checks, *models) if isinstance(one, Definition) for function in functions_of(one)}
+    protected, unused = functions_among(judges), functions_among([*checks, *models])
     functions = [function for one in names.top if one in reached for function in functions_of(one)
                  if function not in unused]
     return MachineCode([one for one in functions if one not in protected],

@@ -58,6 +58,9 @@ def serve(path: str) -> None:
     sys.path.insert(0, os.path.dirname(program.path))
     if not os.environ.get("PYTHONBREAKPOINT"):
         setattr(sys, "breakpointhook", lambda *, header=None: program.debugger.enter(sys._getframe(1), header))
+    if task := os.environ.get("_LOCKSTEP_MUTANTS"):
+        from .planting import prepare
+        prepare(task)
     gc.freeze()  # spares the collector the objects of this library and of Python's
     gc.set_threshold(20_000)  # most objects of a run live until its end, and need not be examined before
     if pipes:
