@@ -21,6 +21,7 @@
 #include "sim/program/results/tables/kept_scenario.hpp"
 #include "sim/program/words.hpp"
 #include "sim/scenario/capacities.hpp"
+#include "sim/scenario/fault_spec.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/search/fuzz/anchor.hpp"
 #include "sim/search/fuzz/declared_limits.hpp"
@@ -50,6 +51,14 @@ Json load_of(const Json& scenario) {
   return scenario.value(script_place(scenario).parent_pointer(), Json::object());
 }
 
+// The list "faults" also holds the requests that a scenario gives directly to nodes.
+bool is_request(const Json& entry) {
+  for (const auto& member : entry.items()) {
+    if (find_fault_spec(member.key()) != nullptr) return false;
+  }
+  return !entry.contains("fire");  // which forces a timer
+}
+
 std::string count_text(const Json& scenario) {
   const Json load = load_of(scenario);
   const bool script = load.contains("script");
@@ -57,9 +66,12 @@ std::string count_text(const Json& scenario) {
   const auto counted = [](std::uint64_t count, const char* noun) {
     return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
   };
-  return fmt::format("{}, {}{}, {}", counted(scenario.value("nodes", 3U), "node"),
+  const Json entries = scenario.value("faults", Json::array());
+  const auto requests = static_cast<std::uint64_t>(std::ranges::count_if(entries, is_request));
+  return fmt::format("{}, {}{}, {}{}", counted(scenario.value("nodes", 3U), "node"),
                      rounds == 0 ? "" : counted(rounds, "round") + ", ",
-                     counted(scenario.value("faults", Json::array()).size(), "fault"),
+                     counted(entries.size() - requests, "fault"),
+                     requests == 0 ? "" : counted(requests, "request") + ", ",
                      load.empty() ? std::string("no clients")
                      : script     ? counted(load["script"].size(), "operation")
                                   : std::string("a generated workload"));
