@@ -361,6 +361,7 @@ target_link_libraries(sample_pages PRIVATE lockstep_sim)
 lockstep_test(report_page full TIMEOUT 600 BUILDS sample_pages PACKAGES browser
               RUN report/page_test.sh $<TARGET_FILE:sample_pages>)
 simulator_test(report.violations default python/report_test.py WITH Marks)
+simulator_test(report.causes default python/causes_test.py)
 supervisor_test(report.programs default python/report_test.py WITH Programs)
 supervisor_test(report.browser full python/report_test.py WITH Browser PACKAGES browser)
 

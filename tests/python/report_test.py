@@ -78,8 +78,9 @@ class Reports(Project):
         self.report = self.folder / re.search(r"^report: (.*)", self.printed, re.M)[1]
         page = json.loads(re.search(r'type="application/json">(.*?)</script>', self.report.read_text())[1])
         chain = re.findall(r"^  ([A-Z! ]) +(\d+) +[\d.]+ s  (\w+)", self.printed, re.M)
-        self.assertEqual([int(number) for _, number, _ in chain], page["explanations"][0][5:])
-        nodes = {int(number): node for letter, number, node in chain if letter != " "}
+        nodes = {int(number): node for letter, number, node in chain if letter.isalpha()}
+        self.assertEqual(list(nodes), [step for owner, step, *_ in page["marks"] if owner == 0])
+        self.assertLessEqual(set(nodes), set(page["explanations"][0][5:]))
         return [(nodes[step], page["strings"][text].split(". ")[0].rstrip("."), bool(inferred))
                 for owner, step, text, inferred in page["marks"] if owner == 0]
 
@@ -185,7 +186,7 @@ class Marks(Reports):
     def test_two_decisions_and_a_crash(self):
         self.assertEqual(self.example("paxos_replies_before_sync"),
                          [("n1", "Emits decided{value=1}", True), ("n2", "Emits decided{value=3}", False)])
-        self.assertRegex(self.printed, r"n2 crashed while writing .* did not restore promised=\[1 1\]")
+        self.assertRegex(self.printed, r"n2 crashed while writing .* did not restore .*promised=\[1 1\]→\[0 0\]")
 
     def test_own_liveness_condition_blames_no_step(self):
         self.assertEqual(self.example("swim_dead_never_probed"), [])

@@ -219,10 +219,12 @@ void print_json_summary(const RunFlags& flags, const RunRecord& record, const st
                         const Recording* recording) {
   auto summary = summary_json(record);
   summary["path"] = path;
-  if (recording != nullptr && !record.outcome->violations.empty())
+  if (recording != nullptr && flags.with_timeline) {
+    const ShortExplanation told = short_explanation(*record.scenario, *recording, *record.outcome);
+    summary.update({{"timeline", told.timeline}, {"chain", told.chain}});
+  } else if (recording != nullptr && !record.outcome->violations.empty()) {
     summary["chain"] = causal_chain(*record.scenario, *recording, *record.outcome);
-  if (recording != nullptr && flags.with_timeline)
-    summary["timeline"] = tell_story(recording->lines(), {}, record.scenario->protocol, 20);
+  }
   if (flags.in_suite && !record.scenario->sweep.claims.empty())
     summary["reasons"].push_back(unchecked_sweep_note);
   fmt::print("{}\n", json_text(summary));

@@ -3,47 +3,26 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstddef>
-#include <map>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 #include "core/text/one_line.hpp"
 #include "core/text/to_text.hpp"
+#include "sim/report/diagnosis/circumstances.hpp"
+#include "sim/report/diagnosis/likely_causes.hpp"
+#include "sim/report/diagnosis/step_context.hpp"
+#include "sim/report/diagnosis/step_table.hpp"
 #include "sim/report/diagnosis/trace_text.hpp"
+#include "sim/report/diagnosis/value_tree.hpp"
 
 namespace lockstep::sim::diagnosis {
 namespace {
 
-constexpr std::size_t most_crashes = 3;
 constexpr std::size_t message_width = 160;
+constexpr std::size_t longest_list = 7;
 
-std::string chain_line(char mark, const std::string& number, Instant at, NodeId node,
-                       std::string_view what) {
-  return fmt::format("  {} {:>6} {:>8.3f} s  {} {}\n", mark, number, at.since_start().seconds(),
-                     display_name(node), what);
-}
-
-std::string step_summary(const TracedStep& step) {
-  const auto event = with_operation_number(step.text, is_client(step.node)).value_or(step.text);
-  std::string summary =
-      (step.second_copy ? "(second copy) " : "") + fitted(event.empty() ? step.event : event, 80);
-  const auto lost = std::count_if(step.sent.begin(), step.sent.end(),
-                                  [](const TracedSend& send) { return !send.lost.empty(); });
-  if (lost > 0) summary += fmt::format(" (sent {}, {} lost)", step.sent.size(), lost);
-  return summary;
-}
-
-std::string crash_summary(const NodeCrash& crash) {
-  std::string summary = "crashed";
-  if (!crash.unconfirmed.empty())
-    summary += " while writing " + fitted(crash.unconfirmed.back(), 50);
-  if (crash.last == nullptr || crash.restarted == nullptr) return summary;
-  std::string lost;
-  for (const auto& field : changed_fields(crash.last->traced.state, crash.restarted->traced.state))
-    lost += fmt::format(" {}{}{}", field.name, field.name.empty() ? "" : "=", field.before);
-  return lost.empty() ? summary : summary + "; the restart did not restore" + fitted(lost, 90);
+std::size_t count_lines(std::string_view text) {
+  return static_cast<std::size_t>(std::ranges::count(text, '\n'));
 }
 
 // If two long messages begin alike, their middle is left out, so that they show where they differ.
@@ -56,54 +35,96 @@ std::string around_difference(std::string_view own, std::string_view other) {
   return fitted(own, context) + fitted(own.substr(resumed), message_width - context);
 }
 
+std::string lie_text(const Lie& lie) {
+  std::string original = read_value(lie.original).text(), sent = read_value(lie.sent).text();
+  if (original == sent) {  // the lie is in what read_value() leaves out
+    original = with_signatures_last(lie.original);
+    sent = with_signatures_last(lie.sent);
+  }
+  const TracedStep& step = lie.step->traced;
+  std::string result =
+      fmt::format("  ! step {}: {} {}\n", step.number, display_name(step.node), lie.text);
+  if (!original.empty()) result += "      original: " + around_difference(original, sent) + "\n";
+  if (!sent.empty()) result += "      sent:     " + around_difference(sent, original) + "\n";
+  return result;
+}
+
+// A shortened list keeps the earliest lie, which may have begun a stall.
+void keep_lies(ExplainedViolation& found, std::size_t most) {
+  if (found.lies.size() <= most) return;
+  const auto first =
+      std::ranges::min_element(found.lies, {}, [](const Lie& lie) { return lie.step->line; });
+  if (found.is_about_liveness() && first - found.lies.begin() >= static_cast<std::ptrdiff_t>(most))
+    found.lies[most - 1] = *first;
+  found.lies_left_out += found.lies.size() - most;
+  found.lies.resize(most);
+}
+
 std::string lies_text(const ExplainedViolation& found) {
   if (found.lies.empty()) return {};
   std::string result = "lies before the violation, nearest first:\n";
-  for (const Lie& lie : found.lies) {
-    const TracedStep& step = lie.step->traced;
-    result += fmt::format("  ! step {}: {} {}\n", step.number, display_name(step.node), lie.text);
-    if (!lie.original.empty())
-      result += "      original: " + around_difference(lie.original, lie.sent) + "\n";
-    if (!lie.sent.empty())
-      result += "      sent:     " + around_difference(lie.sent, lie.original) + "\n";
-  }
+  for (const Lie& lie : found.lies) result += lie_text(lie);
   if (found.lies_left_out == 0) return result;
   return result + fmt::format("  {} more left out; see \"Altered messages\" in the report\n",
                               found.lies_left_out);
 }
 
+std::string marks_text(const ExplainedViolation& found) {
+  std::string result;
+  char letter = 'A';
+  for (const MarkedStep& mark : found.marks) {
+    result += fmt::format("  {}{}: {}\n", letter++, mark.inferred ? " (inferred)" : "",
+                          fitted(mark.text, 200));
+  }
+  return result + (found.note.empty() ? "" : "  " + found.note + "\n");
+}
+
+// The lists below the steps. Each keeps at least one entry.
+std::string lists_text(const TraceIndex& trace, ExplainedViolation found, std::size_t most_lines) {
+  std::string result;
+  for (std::size_t most = longest_list; most > 0; --most) {
+    keep_lies(found, most);
+    result = lies_text(found) + lost_messages_text(trace, found, most) +
+             notices_text(trace, found, most) + states_text(trace, found, most + 2);
+    if (count_lines(result) <= most_lines) break;
+  }
+  return result;
+}
+
+std::size_t operations_left_out(const RunContext& context, const StepTable& table) {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      context.operations(), [&](const Exchange* one) { return !table.has(*one->requested); }));
+}
+
 }  // namespace
 
-std::string chain_text(const TraceIndex& trace, const ExplainedViolation& found) {
-  if (found.chain.empty()) return {};
-  std::multimap<std::size_t, std::string> lines;
-  std::string legend;
-  std::size_t marked = 0;
-  for (const LinkedStep* step : found.chain) {
-    char letter = std::ranges::count(found.lies, step, &Lie::step) > 0 ? '!' : ' ';
-    if (marked < found.marks.size() && found.marks[marked].step == step) {
-      const MarkedStep& mark = found.marks[marked];
-      letter = static_cast<char>('A' + marked++);
-      legend += fmt::format("  {}{}: {}\n", letter, mark.inferred ? " (inferred)" : "",
-                            fitted(mark.text, 200));
-    }
-    const TracedStep& traced = step->traced;
-    lines.emplace(step->line, chain_line(letter, std::to_string(traced.number), traced.at,
-                                         traced.node, step_summary(traced)));
+ChainText chain_text(const TraceIndex& trace, const ExplainedViolation& found,
+                     std::size_t most_lines) {
+  const auto lines_beside = [&](std::size_t taken) {
+    return most_lines - std::min(most_lines, taken);
+  };
+  const RunContext context(trace, found.last_step);
+  const std::string marks = marks_text(found);
+  // The lists get a third of the lines, and those that the steps do not need.
+  const std::size_t room =
+      lines_beside(1 + count_lines(marks) + count_lines(lists_text(trace, found, most_lines / 3)));
+  StepTable table(trace, context, found);
+  for (const MarkedStep& mark : found.marks) table.add({mark.step}, trace.lines.size());
+  for (const StepGroup& group : likely_causes(trace, context, found)) {
+    const bool needs_remark = operations_left_out(context, table) > 0;
+    table.add(group, room - (needs_remark && room > 0 ? 1 : 0));
   }
-  for (auto crash = trace.crashes.rbegin(); crash != trace.crashes.rend(); ++crash) {
-    const auto follows = [&](const LinkedStep* step) {
-      return step->traced.node == crash->node && step->line > crash->line;
-    };
-    if (lines.size() == found.chain.size() + most_crashes) break;
-    if (std::none_of(found.chain.begin(), found.chain.end(), follows)) continue;
-    const Instant at = std::get<TracedFault>(trace.lines[crash->line]).at;
-    lines.emplace(crash->line, chain_line(' ', "", at, crash->node, crash_summary(*crash)));
-  }
+  const std::string steps = table.text();
+  if (steps.empty()) return {lists_text(trace, found, most_lines), context.operations().empty()};
   std::string result =
       fmt::format("steps before the violation of {}:\n", text::one_line(found.violation.rule));
-  for (const auto& entry : lines) result += entry.second;
-  return result + legend + (found.note.empty() ? "" : "  " + found.note + "\n") + lies_text(found);
+  result += steps + marks;
+  const std::size_t left_out = operations_left_out(context, table);
+  if (left_out > 0) {
+    result += fmt::format("  The steps show {} of the {} operations.\n",
+                          context.operations().size() - left_out, context.operations().size());
+  }
+  return {result + lists_text(trace, found, lines_beside(count_lines(result))), left_out == 0};
 }
 
 }  // namespace lockstep::sim::diagnosis

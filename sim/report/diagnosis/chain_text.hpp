@@ -1,6 +1,7 @@
 // The explanation of a violation for the terminal.
 #pragma once
 
+#include <cstddef>
 #include <string>
 
 #include "sim/report/diagnosis/explanation.hpp"
@@ -8,8 +9,14 @@
 
 namespace lockstep::sim::diagnosis {
 
-// One line for each step of the chain and for the latest crashes of its nodes, and then the marks
-// and the lies. Empty if there is neither a mark nor a lie.
-[[nodiscard]] std::string chain_text(const TraceIndex& trace, const ExplainedViolation& found);
+struct ChainText {
+  std::string text;
+  bool has_all_operations = false;  // of clients and of the scenario, up to the violation
+};
+
+// The steps that most likely caused the violation, the marks, the lies and the circumstances.
+// Stays within `most_lines`, unless the marks alone need more.
+[[nodiscard]] ChainText chain_text(const TraceIndex& trace, const ExplainedViolation& found,
+                                   std::size_t most_lines);
 
 }  // namespace lockstep::sim::diagnosis

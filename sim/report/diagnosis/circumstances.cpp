@@ -14,13 +14,16 @@
 #include <vector>
 
 #include "core/text/to_text.hpp"
-#include "sim/report/diagnosis/trace_text.hpp"
+#include "sim/report/diagnosis/state_changes.hpp"
+#include "sim/report/diagnosis/step_text.hpp"
+#include "sim/report/diagnosis/value_tree.hpp"
 #include "sim/scenario/claims/claims.hpp"
+#include "sim/scenario/rule_table.hpp"
 
 namespace lockstep::sim::diagnosis {
 namespace {
 
-constexpr std::size_t most_lost_messages = 6, most_notices = 6, most_states = 7, state_width = 110;
+constexpr std::size_t state_width = 150;
 
 struct SentMessage {
   const TracedStep* step = nullptr;
@@ -68,13 +71,15 @@ std::vector<SentMessage> lost_for_good(const TraceIndex& trace, const ExplainedV
 
 // The latest step of each node that is up.
 std::map<NodeId, const TracedStep*> latest_steps(const TraceIndex& trace,
-                                                 const ExplainedViolation& found) {
+                                                 const ExplainedViolation& found,
+                                                 std::uint64_t last_step) {
   std::map<NodeId, const TracedStep*> steps;
   for (const TraceLine& line : trace.lines) {
     if (const auto* step = std::get_if<TracedStep>(&line)) {
-      if (step->number > found.last_step) break;
+      if (step->number > last_step) break;
       if (!is_client(step->node) && !step->second_copy && step->event != "adversary")
         steps[step->node] = step;
+      if (step->number == last_step && last_step != found.last_step) break;
     } else if (const auto* fault = std::get_if<TracedFault>(&line)) {
       if (fault->at > found.violation.at) break;
       if (fault->kind != "crash") continue;
@@ -86,61 +91,89 @@ std::map<NodeId, const TracedStep*> latest_steps(const TraceIndex& trace,
   return steps;
 }
 
-// The fields that the violation mentions come first, and are shown even if all nodes agree.
-std::string telling_fields(std::string_view state, const std::map<NodeId, const TracedStep*>& steps,
-                           const std::string& message) {
-  std::string mentioned, differing;
-  for (const TextField& field : split_fields(state)) {
-    const bool differs = std::any_of(steps.begin(), steps.end(), [&](const auto& other) {
-      return field_value(other.second->state, field.name) != field.value;
-    });
-    const bool is_mentioned = field.name.size() > 2 && message.find(field.name) != message.npos;
-    if (!differs && !is_mentioned) continue;
-    (is_mentioned ? mentioned : differing) +=
-        fmt::format("{}{}{} ", field.name, field.name.empty() ? "" : "=", field.value);
+struct SharedState {
+  ValueTree state;
+  std::vector<NodeId> nodes;
+};
+
+// The states of marked nodes come first, so that a short list has them.
+std::vector<SharedState> distinct_states(const std::map<NodeId, const TracedStep*>& steps,
+                                         const ExplainedViolation& found, std::size_t most) {
+  std::vector<SharedState> states;
+  for (const auto& [node, step] : steps) {
+    ValueTree state = read_state(step->state);
+    auto same = std::ranges::find(states, state, &SharedState::state);
+    if (same == states.end()) same = states.insert(same, {std::move(state), {}});
+    same->nodes.push_back(node);
   }
-  return mentioned.empty() && differing.empty() ? std::string(state) : mentioned + differing + "…";
+  if (states.size() <= most) return states;
+  std::stable_partition(states.begin(), states.end(), [&](const SharedState& one) {
+    return std::ranges::any_of(found.marks, [&](const MarkedStep& mark) {
+      return std::ranges::count(one.nodes, mark.step->traced.node) > 0;
+    });
+  });
+  return states;
 }
 
 }  // namespace
 
-std::string lost_messages_text(const TraceIndex& trace, const ExplainedViolation& found) {
+std::string lost_messages_text(const TraceIndex& trace, const ExplainedViolation& found,
+                               std::size_t most) {
   if (found.detected != nullptr || !trace.complete || is_of_claim(found.violation.rule)) return {};
+  if (!found.marks.empty() && has_timing(found.violation.rule, RuleTiming::history)) return {};
   const std::vector<SentMessage> lost = lost_for_good(trace, found);
   if (lost.empty()) return {};
   std::string result = "messages that were lost and not sent again:\n";
-  for (std::size_t i = 0; i < lost.size() && i < most_lost_messages; ++i) {
+  for (std::size_t i = 0; i < lost.size() && i < most; ++i) {
     const auto [step, send] = lost[i];
     result += fmt::format("{:>8.3f} s    {} to {}: {}\n", step->at.since_start().seconds(),
                           display_name(step->node), display_name(send->to),
-                          fitted(lost[i].text(), state_width));
+                          read_value(lost[i].text()).text(state_width));
   }
-  if (lost.size() <= most_lost_messages) return result;
-  return result + fmt::format("              and {} more\n", lost.size() - most_lost_messages);
+  if (lost.size() <= most) return result;
+  return result + fmt::format("              and {} more\n", lost.size() - most);
 }
 
-std::string states_text(const TraceIndex& trace, const ExplainedViolation& found) {
+std::string states_text(const TraceIndex& trace, const ExplainedViolation& found,
+                        std::size_t most) {
   const Violation& violation = found.violation;
-  if (!violation.notices || !violation.notices->empty() || !trace.complete) return {};
-  const auto steps = latest_steps(trace, found);
+  if (!trace.complete) return {};
+  const bool at_check = found.marks.empty() || violation.notices || found.is_about_liveness();
+  const std::uint64_t last = at_check ? found.last_step : found.marks.back().step->traced.number;
+  const auto steps = latest_steps(trace, found, last);
   const auto has_state = [](const auto& entry) { return !entry.second->state.empty(); };
   if (std::none_of(steps.begin(), steps.end(), has_state)) return {};
-  const bool is_long = std::any_of(steps.begin(), steps.end(), [](const auto& entry) {
-    return entry.second->state.size() > state_width;
-  });
+  const std::vector<SharedState> states = distinct_states(steps, found, most);
+  const bool may_read_states = violation.notices && violation.notices->empty();
+  if (!may_read_states && is_of_claim(violation.rule)) return {};
+  if (states.size() == 1 && !may_read_states && !found.is_about_liveness()) return {};
+  std::vector<const ValueTree*> all;
+  all.reserve(states.size());
+  for (const SharedState& one : states) all.push_back(&one.state);
+  const bool is_long = states.size() > 1 && std::ranges::any_of(all, [](const ValueTree* one) {
+                         return one->text().size() > state_width;
+                       });
+  // Such a check reads no state, and long states differ mostly in requests that are under way.
+  if (is_long && has_timing(violation.rule, RuleTiming::history)) return {};
   const std::string message = violation.rule + " " + violation.text;
-  std::string result = "state of the running nodes at the check:\n";
-  std::size_t shown = 0;
-  for (const auto& [node, step] : steps) {
-    if (shown++ == most_states)
-      return result + fmt::format("  and {} more nodes\n", steps.size() - most_states);
-    const std::string state = is_long ? telling_fields(step->state, steps, message) : step->state;
-    result += fmt::format("  {} {}\n", display_name(node), fitted(state, state_width));
+  std::string result = last == found.last_step
+                           ? "state of the running nodes at the check:\n"
+                           : fmt::format("state of the running nodes after step {}:\n", last);
+  std::size_t left = steps.size();
+  for (std::size_t i = 0; i < states.size(); ++i) {
+    if (i + 1 == most && states.size() > most)
+      return result + fmt::format("  and {} more nodes\n", left);
+    const auto& [state, nodes] = states[i];
+    result +=
+        fmt::format("  {} {}\n", names_text(nodes),
+                    (is_long ? differing_parts(state, all, message) : state).text(state_width));
+    left -= nodes.size();
   }
   return result;
 }
 
-std::string notices_text(const TraceIndex& trace, const ExplainedViolation& found) {
+std::string notices_text(const TraceIndex& trace, const ExplainedViolation& found,
+                         std::size_t most) {
   const Violation& violation = found.violation;
   if (!violation.notices || !violation.notices->empty() || !trace.complete) return {};
   constexpr std::string_view start = "notify ";
@@ -153,14 +186,14 @@ std::string notices_text(const TraceIndex& trace, const ExplainedViolation& foun
     }
   }
   if (notices.empty()) return {};
-  const std::size_t first = notices.size() - std::min(notices.size(), most_notices);
+  const std::size_t first = notices.size() - std::min(notices.size(), most);
   std::string result = first == 0 ? "notices before the check:\n"
                                   : fmt::format("the last {} of {} notices before the check:\n",
-                                                most_notices, notices.size());
+                                                most, notices.size());
   for (std::size_t i = first; i < notices.size(); ++i) {
     const auto [step, text] = notices[i];
     result += fmt::format("{:>8.3f} s    {} {}\n", step->at.since_start().seconds(),
-                          display_name(step->node), fitted(text, state_width));
+                          display_name(step->node), read_value(text).text(state_width));
   }
   return result;
 }

@@ -37,16 +37,8 @@ bool returns_write(const Exchange& read, const Exchange& write) {
   return verb_of(write) == "append" ? includes(found, written) : !found.empty() && found == written;
 }
 
-// Whether the reply is a result, as opposed to a refusal, a redirection or a timeout.
-bool has_result(const Exchange& one) {
-  const std::string_view type = one.reply.substr(0, one.reply.find('{'));
-  if (is_client(one.requested->traced.node))
-    return !type.empty() && type != "unknown" && type != "failed";
-  return !type.empty() && type != "redirect" && type != "not_leader";
-}
-
 bool precedes(const Exchange& first, const Exchange& second) {
-  return has_result(first) && first.answered->line < second.requested->line;
+  return first.has_result() && first.answered->line < second.requested->line;
 }
 
 // The operations that match the message best. A retry may begin later, and at another node.
@@ -57,7 +49,7 @@ Exchanges named_operations(const Exchanges& operations, std::string_view message
   Exchanges best;
   std::pair<bool, bool> best_rank;
   for (const Exchange* one : operations) {
-    if (!has_result(*one)) continue;
+    if (!one->has_result()) continue;
     const TracedStep& begun = one->requested->traced;
     const std::string end = " to " + to_text(one->answered->traced.at) + ")";
     if (!includes(named, end) || !includes(named, words[1] + " " + begun.name)) continue;
@@ -75,11 +67,8 @@ Exchanges named_operations(const Exchanges& operations, std::string_view message
 }
 
 MarkedStep mark_operation(const Exchange& one, const Exchange& rejected, std::string_view remark) {
-  constexpr std::string_view no_identity = " client=0 serial=0";
-  std::string request(one.request);
-  if (const std::size_t at = request.rfind(no_identity); at != std::string::npos)
-    request.erase(at, no_identity.size());
-  if (has_result(one) && one.answered->line <= rejected.answered->line)
+  const std::string request = without_identity(one.request);
+  if (one.has_result() && one.answered->line <= rejected.answered->line)
     return {one.answered, fmt::format("{} returns {}. {}", request, one.reply, remark)};
   return {one.requested, fmt::format("{} begins. {}", request, remark)};
 }

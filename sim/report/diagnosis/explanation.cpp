@@ -10,6 +10,7 @@
 #include "sim/report/diagnosis/named_notices.hpp"
 #include "sim/report/diagnosis/related_steps.hpp"
 #include "sim/scenario/claims/claims.hpp"
+#include "sim/scenario/rule_table.hpp"
 
 namespace lockstep::sim::diagnosis {
 namespace {
@@ -104,6 +105,11 @@ void mark_steps(const TraceIndex& trace, ExplainedViolation& one) {
 }
 
 }  // namespace
+
+bool ExplainedViolation::is_about_liveness() const {
+  const RuleSpec* rule = find_general_rule(violation.rule);
+  return rule != nullptr && rule->kind == RuleKind::liveness;
+}
 
 std::vector<ExplainedViolation> explain_violations(const TraceIndex& trace,
                                                    const std::vector<Violation>& reported,

@@ -38,6 +38,9 @@ struct ExplainedViolation {
   std::string note = {};                      // what is not known; empty if a step is blamed
   std::vector<Lie> lies = {};                 // the nearest to the violation first (lies.hpp)
   std::size_t lies_left_out = 0;
+
+  // Whether the violation is that something has not happened, as far as its rule's name tells.
+  [[nodiscard]] bool is_about_liveness() const;
 };
 
 // Explains the first violation of each of up to five rules, beginning with the rule `expected`.

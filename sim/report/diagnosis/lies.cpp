@@ -104,7 +104,7 @@ Lie described_lie(const GroupedLie& lie, bool is_first) {
 }  // namespace
 
 void find_lies(const TraceIndex& trace, ExplainedViolation& found) {
-  const bool blames_no_step = !found.note.empty() || found.violation.rule == "progress";
+  const bool blames_no_step = !found.note.empty() || found.is_about_liveness();
   CauseSweep causes(found.marks, blames_no_step);
   const std::uint64_t last = blames_no_step || found.marks.empty()
                                  ? found.last_step

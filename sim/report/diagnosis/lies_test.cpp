@@ -37,11 +37,13 @@ struct LyingRun {
     const std::uint64_t steps = lines.size();
     lines.push_back(TracedViolation{Instant(), steps, node, rule, "", std::vector<NamedNotice>()});
     const TraceIndex trace(lines, steps);
-    return chain_text(trace, explain_violations(trace, {}, "").at(0));
+    return chain_text(trace, explain_violations(trace, {}, "").at(0), 38).text;
   }
 };
 
-std::string lies_in(const std::string& text) { return text.substr(text.find("  ! step")); }
+std::string lies_in(const std::string& text) {
+  return text.substr(0, text.find("state of the running nodes")).substr(text.find("  ! step"));
+}
 
 TEST_CASE("lies are ordered by their influence on the failing step") {
   LyingRun run;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/report/diagnosis/trace_text.hpp"
+#include "sim/report/diagnosis/value_tree.hpp"
 
 namespace lockstep::sim::diagnosis {
 namespace {
@@ -50,7 +51,8 @@ void mark_named_notices(const TraceIndex& trace, ExplainedViolation& found) {
   bool is_whole = true;
   for (std::size_t i = 0; i < named.size() && i < most_named_notices; ++i) {
     const auto notice = find_notice(trace, found.last_step, named[i]);
-    if (notice) add_sentence(texts[notice->step], "Emits " + std::string(notice->text) + ".");
+    if (notice)
+      add_sentence(texts[notice->step], "Emits " + with_signatures_last(notice->text) + ".");
     is_whole = is_whole && notice.has_value();
   }
   if (found.detected == nullptr && !trace.complete && trace.find(found.last_step) == nullptr) {

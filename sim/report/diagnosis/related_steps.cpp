@@ -9,10 +9,12 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 
-#include "core/text/to_text.hpp"
 #include "sim/base/member_name.hpp"
 #include "sim/report/diagnosis/trace_text.hpp"
+#include "sim/report/diagnosis/value_tree.hpp"
+#include "sim/scenario/rule_sameness.hpp"
 
 namespace lockstep::sim::diagnosis {
 namespace {
@@ -29,7 +31,7 @@ struct Observation {
     return is_notice == other.is_notice && name == other.name;
   }
   [[nodiscard]] std::string sentence() const {
-    if (is_notice) return fmt::format("Emits {}.", value);
+    if (is_notice) return fmt::format("Emits {}.", with_signatures_last(value));
     if (name.empty()) return fmt::format("Becomes {}.", value);
     return fmt::format("Sets {} to {}.", name, value);
   }
@@ -127,23 +129,30 @@ struct BestMatch {
   }
 };
 
-// Raft's checks name a committed index, but not the node that committed it.
-std::optional<MarkedStep> first_commit(const TraceIndex& trace, const ExplainedViolation& found) {
-  const std::string& message = found.violation.text;
-  auto index = leading_number(text_after(message, "commits another entry at index "));
-  if (!index) index = leading_number(text_after(message, "lacks entries up to "));
-  if (!index || message.starts_with("in group")) return std::nullopt;
+// If a step commits what another node has committed before, or makes a leader of a node that has
+// committed less than another, the step that first committed the latest of those entries.
+std::optional<MarkedStep> first_commit(const TraceIndex& trace, const LinkedStep& failed) {
+  if (failed.previous == nullptr) return std::nullopt;
+  const TracedStep &before = failed.previous->traced, &after = failed.traced;
+  const bool commits = after.commit > before.commit;
+  if (!commits && (after.role != "leader" || before.role == "leader")) return std::nullopt;
+  const LinkedStep* first = nullptr;
+  std::uint64_t index = before.commit;
   for (const LinkedStep& step : trace.steps) {
-    if (&step == found.detected) break;
-    if (step.traced.commit >= *index)
-      return MarkedStep{&step, fmt::format("Commits index {}.", *index)};
+    if (&step == &failed) break;
+    const auto reached = commits ? std::min(step.traced.commit, after.commit) : step.traced.commit;
+    if (reached <= index) continue;
+    index = reached;
+    first = &step;
   }
-  return std::nullopt;
+  if (first == nullptr) return std::nullopt;
+  return MarkedStep{first, fmt::format("Commits index {}.", index)};
 }
 
+// Whether the violation is a failure of code, whose message says nothing about the protocol.
 bool is_exception(const Violation& violation) {
-  return violation.rule == "machine failure" || violation.rule == "library failure" ||
-         violation.rule == "internal check";
+  return has_timing(violation.rule, RuleTiming::guard) ||
+         sameness_in_tables(nullptr, violation.rule) == Sameness::by_cause;
 }
 
 // Whether two observations of one kind may conflict, although the message names no other node.
@@ -209,13 +218,26 @@ std::vector<MarkedStep> last_change(const TraceIndex& trace, std::uint64_t last_
   return {};
 }
 
-// The message of `recovery` gives the time since which a client has been waiting.
-std::vector<MarkedStep> waiting_request(const TraceIndex& trace, const std::string& message) {
-  for (const Exchange& one : trace.exchanges) {
-    if (message.find(" of " + to_text(one.requested->traced.at) + ",") != std::string::npos)
-      return {{one.requested, fmt::format("{} begins, and so does the wait.", one.request)}};
+// The first operation without a result that began after the last fault, or else the latest one.
+std::vector<MarkedStep> unanswered_operation(const TraceIndex& trace, std::uint64_t last_step) {
+  const LinkedStep* last = trace.find(last_step);
+  std::size_t calm = last == nullptr ? 0 : last->line;
+  for (; calm > 0; --calm) {
+    const auto* fault = std::get_if<TracedFault>(&trace.lines[calm]);
+    if (fault != nullptr && fault->kind != "tell") break;
   }
-  return {};
+  const Exchange* waiting = nullptr;
+  for (const Exchange& one : trace.exchanges) {
+    if (one.requested->traced.number > last_step) break;
+    if (!one.is_operation() || one.has_result()) continue;
+    waiting = &one;
+    if (one.requested->line > calm) break;
+  }
+  if (waiting == nullptr) return {};
+  return {{waiting->requested,
+           fmt::format("{} begins, and {}.", without_identity(waiting->request),
+                       waiting->answered == nullptr ? "is never answered"
+                                                    : "ends with " + std::string(waiting->reply))}};
 }
 
 }  // namespace
@@ -225,18 +247,23 @@ std::vector<MarkedStep> steps_around_failure(const TraceIndex& trace,
   const LinkedStep& failed = *found.detected;
   if (is_exception(found.violation)) return {{&failed, "The run fails at this step.", false}};
   MarkedStep failure{&failed, "The check fails after this step.", false};
-  if (const auto commit = first_commit(trace, found)) return {failure, *commit};
 
   const MessageMatcher matcher(found.violation);
   const auto conflict = find_conflict(trace, failed, matcher);
   // A periodic timer can fire at the very end, just before the checks of the final state.
   failure.inferred = &failed == &trace.steps.back() && failed.traced.event == "timer_fired" &&
                      !(conflict && matcher.score(conflict->second) >= MessageMatcher::word_score);
-  if (conflict && !failure.inferred) {
-    failure.text = conflict->second.sentence() + " " + failure.text;
-    return {failure, conflict->first.mark()};
-  }
   std::vector marks{failure};
+  const bool has_conflict = conflict && !failure.inferred;
+  if (has_conflict) {
+    marks.front().text = conflict->second.sentence() + " " + failure.text;
+    marks.push_back(conflict->first.mark());
+  }
+  // A conflict already pairs a commit with the other node's commit.
+  const auto commit = first_commit(trace, failed);
+  if (commit && (!has_conflict || failed.traced.commit == failed.previous->traced.commit))
+    marks.push_back(*commit);
+  if (has_conflict) return marks;
   for (const NodeId node : matcher.nodes()) {
     if (marks.size() > most_nodes || (node == failed.traced.node && !failure.inferred)) continue;
     if (const auto seen = best_mention(trace, found.last_step, node, matcher))
@@ -247,7 +274,8 @@ std::vector<MarkedStep> steps_around_failure(const TraceIndex& trace,
 
 std::vector<MarkedStep> steps_named_by(const TraceIndex& trace, const ExplainedViolation& found) {
   const Violation& violation = found.violation;
-  if (violation.rule == "recovery") return waiting_request(trace, violation.text);
+  if (has_timing(violation.rule, RuleTiming::recovery))
+    return unanswered_operation(trace, found.last_step);
   if (is_exception(violation)) return last_change(trace, found.last_step, violation.node);
   const MessageMatcher matcher(violation);
   std::vector<NodeId> nodes = matcher.nodes();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -41,9 +42,16 @@ class TraceLinker {
       const std::string_view rest = text_after(traced.text, "#");
       open_requests_.emplace(request_key(traced, rest), index_.exchanges.size());
       index_.exchanges.push_back({&step, text_after(rest, " ")});
+      index_.exchanges.back().is_scripted = orders_.contains({traced.node, traced.name});
     }
     for (const std::string& effect : traced.effects) add_effect(effect, step, machine);
     for (const TracedSend& send : traced.sent) senders_[send.id] = &step;
+  }
+
+  // The text of an order begins with the type of its request.
+  void add_order(const TracedFault& order) {
+    const std::string_view text = order.text;
+    for (const NodeId node : order.nodes) orders_.emplace(node, text.substr(0, text.find(' ')));
   }
 
   void add_crash(NodeId node, std::size_t line, std::uint64_t next_number) {
@@ -121,6 +129,7 @@ class TraceLinker {
   std::uint64_t latest_number_ = 0;
   std::map<std::pair<NodeId, bool>, Incarnation> machines_;  // by node and copy
   std::unordered_map<std::uint64_t, const LinkedStep*> senders_;
+  std::set<std::pair<NodeId, std::string_view>> orders_;
   std::multimap<RequestKey, std::size_t> open_requests_;
 };
 
@@ -134,12 +143,30 @@ std::optional<std::uint64_t> next_step_number(const std::vector<TraceLine>& line
 
 }  // namespace
 
+std::string_view LinkedStep::state() const {
+  constexpr std::string_view label = "second copy: ";
+  return std::string_view(traced.state).substr(traced.state.starts_with(label) ? label.size() : 0);
+}
+
+bool Exchange::is_operation() const {
+  const TracedStep& step = requested->traced;
+  return step.message == 0 && (is_client(step.node) || is_scripted || answered != nullptr);
+}
+
+bool Exchange::has_result() const {
+  const std::string_view type = reply.substr(0, reply.find('{'));
+  if (is_client(requested->traced.node))
+    return !type.empty() && type != "unknown" && type != "failed";
+  return !type.empty() && type != "redirect" && type != "not_leader";
+}
+
 TraceIndex::TraceIndex(const std::vector<TraceLine>& trace, std::uint64_t steps_total)
     : lines(trace) {
   TraceLinker linker(*this);
   for (std::size_t line = 0; line < lines.size(); ++line) {
     if (const auto* step = std::get_if<TracedStep>(&lines[line])) linker.add_step(*step, line);
     const auto* fault = std::get_if<TracedFault>(&lines[line]);
+    if (fault != nullptr && fault->kind == "tell") linker.add_order(*fault);
     if (fault == nullptr || fault->kind != "crash") continue;
     for (const NodeId node : fault->nodes)
       linker.add_crash(node, line, next_step_number(lines, line).value_or(steps_total + 1));

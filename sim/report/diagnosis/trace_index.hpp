@@ -23,6 +23,8 @@ struct LinkedStep {
 
   // Such a step only sends messages in a faulty node's name. The node's machine takes no part.
   [[nodiscard]] bool is_of_adversary() const { return traced.event == "adversary"; }
+  // Without the label that the state of a twinned node's second copy may have.
+  [[nodiscard]] std::string_view state() const;
 };
 
 // A request to a node, or an operation of a client, with its first reply.
@@ -31,6 +33,13 @@ struct Exchange {
   std::string_view request;
   const LinkedStep* answered = nullptr;  // null without a reply
   std::string_view reply = {};
+  bool is_scripted = false;  // the scenario has given the request directly to a node
+
+  // False for a client's attempt at a node, and for what the simulator itself tells a node, such
+  // as that a peer has connected.
+  [[nodiscard]] bool is_operation() const;
+  // Whether the reply is a result, as opposed to a refusal, a redirection or a timeout.
+  [[nodiscard]] bool has_result() const;
 };
 
 struct NodeCrash {

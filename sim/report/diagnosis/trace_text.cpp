@@ -132,9 +132,26 @@ std::string with_short_request_ids(std::string_view text) {
   return result;
 }
 
+std::string without_identity(std::string_view request) {
+  constexpr std::string_view no_identity = "client=0 serial=0";
+  std::string result(request);
+  const std::size_t at = result.rfind(no_identity);
+  if (at == std::string::npos || at == 0) return result;
+  const std::size_t space = result[at - 1] == ' ' ? 1 : 0;
+  return result.erase(at - space, no_identity.size() + space);
+}
+
+std::size_t columns_of(std::string_view text) {
+  const auto begins_character = [](char c) { return (static_cast<unsigned char>(c) >> 6) != 2; };
+  return static_cast<std::size_t>(std::ranges::count_if(text, begins_character));
+}
+
 std::string fitted(std::string_view original, std::size_t width) {
   const std::string whole = text::one_line(with_short_request_ids(original));
-  return whole.size() <= width ? whole : std::string(text::beginning_of(whole, width - 1)) + "…";
+  if (columns_of(whole) <= width) return whole;
+  std::size_t bytes = width - 1;
+  while (columns_of(text::beginning_of(whole, bytes + 1)) < width) ++bytes;
+  return std::string(text::beginning_of(whole, bytes)) + "…";
 }
 
 std::optional<std::string> with_operation_number(std::string_view text, bool at_client) {

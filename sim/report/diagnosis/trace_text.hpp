@@ -37,7 +37,13 @@ struct FieldChange {
 // Writes the 20-digit IDs of a scenario's own requests as r1, r2 and so on.
 [[nodiscard]] std::string with_short_request_ids(std::string_view text);
 
-// The same in one line, which ends in "…" if it would exceed `width` bytes.
+// A request without " client=0 serial=0", which stands for the lack of an identity.
+[[nodiscard]] std::string without_identity(std::string_view request);
+
+// The number of characters in UTF-8.
+[[nodiscard]] std::size_t columns_of(std::string_view text);
+
+// One line with short request IDs, which ends in "…" if it would exceed `width` characters.
 [[nodiscard]] std::string fitted(std::string_view original, std::size_t width);
 
 // Rewrites "requested #N …" and "answer #N …" so that "#" marks only the numbers by which a
