@@ -15,6 +15,9 @@
 
 namespace lockstep::sim {
 
+// The `reason` of an operation that never left its client. History files store this value.
+inline constexpr std::string_view never_sent_reason = "never sent";
+
 struct HistoryOperation {
   enum class Outcome : std::uint8_t {
     ok,      // it took effect, and this is what it returned
@@ -52,12 +55,16 @@ struct HistoryOperation {
   [[nodiscard, gnu::always_inline]] bool is(std::string_view name) const {
     return verb.size() == name.size() && std::memcmp(verb.data(), name.data(), name.size()) == 0;
   }
+  [[nodiscard]] bool was_sent() const { return reason != never_sent_reason; }
 };
 
 // A text is no history of the form it should have, or an operation is none that is known. what()
 // says which line or operation, and why.
 struct HistoryRefused : std::runtime_error {
   using std::runtime_error::runtime_error;
+  HistoryRefused(const std::string& cause, const std::string& advice)
+      : std::runtime_error(cause + "; " + advice), remedy(advice) {}
+  std::string remedy = {};  // if it is known, the end of what()
 };
 
 struct Violation {
@@ -66,6 +73,11 @@ struct Violation {
   NodeId node;
   Instant at;
   NamedNotices notices = {};
+  // If code has failed: how it failed, without the details and the event that `text` adds.
+  std::string cause = {};
+  bool is_cause_exact = false;  // its numbers identify the failure too, as a line number does
+  // If an assertion of the scenario is violated: its path, such as "expect.states[2]".
+  std::string assertion = {};
 };
 
 }  // namespace lockstep::sim

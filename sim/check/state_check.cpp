@@ -114,7 +114,11 @@ std::optional<Violation> StateCheck::judge(Instant now, NodeId node) {
   for (std::size_t p = 0; p < tallies_.size(); ++p) {
     if (holds(claim_->parts[p], tallies_[p]) == all) text += found(claim_->parts[p], tallies_[p]);
   }
-  return Violation{"expected state", std::move(text), node, now};
+  return Violation{.rule = "expected state",
+                   .text = std::move(text),
+                   .node = node,
+                   .at = now,
+                   .assertion = claim_->path};
 }
 
 }  // namespace lockstep::sim

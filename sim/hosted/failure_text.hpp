@@ -1,37 +1,52 @@
-// Writes the text of a node's failure, and takes it apart again. Violation has only the text, and
-// stored fingerprints quote its cause.
+// Builds the failures of a protocol's code. Each keeps its cause beside its message, because a
+// campaign counts failures with the same cause as one.
 #pragma once
 
-#include <fmt/format.h>
-
-#include <algorithm>
-#include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 
+#include "sim/hosted/machine.hpp"
+
 namespace lockstep::hosted {
 
-inline constexpr std::string_view before_step = " (step ";
-
-// `what` is "CAUSE" or "CAUSE: MESSAGE", and may begin with the node's name.
-[[nodiscard]] inline std::string failure_text(const std::string& node, const std::string& what,
-                                              std::uint64_t step, const std::string& event) {
-  return fmt::format("{}{}{}{}: {})", what.starts_with(node) ? "" : node + " ", what, before_step,
-                     step, event);
+// Its message is "CAUSE: DETAILS".
+[[nodiscard]] inline MachineFailed failure_with_details(const std::string& cause,
+                                                        const std::string& details) {
+  return {machine_failure, cause + ": " + details, "", cause};
 }
 
-// The node and the cause, without the message and the step.
-[[nodiscard]] inline std::string_view cause_of_failure(std::string_view text) {
-  return text.substr(0, std::min(text.find(": "), text.find(before_step)));
+// In the step protocol, this begins an error that names an exception and its line.
+inline constexpr std::string_view exception_marker = "raised ";
+
+// Gives a failure that has no cause the one that docs/reference/step_protocol.md derives from the
+// message. A protocol's own code may send or throw such a failure.
+[[nodiscard]] inline MachineFailed with_cause(MachineFailed failure) {
+  if (!failure.cause.empty()) return failure;
+  const std::string_view message = failure.what();
+  failure.cause = message.substr(0, message.find(": "));
+  const std::size_t exception = failure.cause.find(exception_marker);
+  failure.is_cause_exact = exception != std::string::npos;
+  if (failure.is_cause_exact) failure.cause.erase(0, exception);
+  return failure;
 }
 
-// The part of a cause that names an exception and its line. A protocol's process begins the key
-// `error` of its answer with this marker; see docs/reference/step_protocol.md.
-[[nodiscard]] inline std::optional<std::string_view> exception_in(std::string_view cause) {
-  constexpr std::string_view marker = "raised ";
-  const std::size_t start = cause.find(marker);
-  return start == std::string_view::npos ? std::nullopt : std::optional(cause.substr(start));
+// The failure of `who`, with its circumstances in parentheses. Those are no part of the cause.
+[[nodiscard]] inline MachineFailed failure_of(const std::string& who, const MachineFailed& failed,
+                                              const std::string& circumstances) {
+  const std::string message = failed.what();
+  const std::string subject = message.starts_with(who) ? "" : who + " ";
+  const MachineFailed inner = with_cause(failed);
+  return {failed.rule, subject + message + " (" + circumstances + ")", failed.details,
+          inner.is_cause_exact ? inner.cause : subject + inner.cause, inner.is_cause_exact};
+}
+
+// The same if the circumstances tell apart the failures that have neither details nor a line.
+[[nodiscard]] inline MachineFailed specific_failure_of(const std::string& who,
+                                                       const MachineFailed& failed,
+                                                       const std::string& circumstances) {
+  MachineFailed outer = failure_of(who, failed, circumstances);
+  if (!outer.is_cause_exact && with_cause(failed).cause == failed.what()) outer.cause.clear();
+  return outer;
 }
 
 }  // namespace lockstep::hosted

@@ -44,10 +44,18 @@ using Effects = lockstep::Effects<Alphabet>;
 // Thrown by a machine that cannot continue. The simulator ends the run with a violation of `rule`,
 // and adds the node, the step and the event to the message.
 struct MachineFailed : std::runtime_error {
-  MachineFailed(std::string violated, const std::string& message, std::string more = {})
-      : std::runtime_error(message), rule(std::move(violated)), details(std::move(more)) {}
+  MachineFailed(std::string violated, const std::string& message, std::string more = {},
+                std::string own_cause = {}, bool is_exact = false)
+      : std::runtime_error(message),
+        rule(std::move(violated)),
+        details(std::move(more)),
+        cause(std::move(own_cause)),
+        is_cause_exact(is_exact) {}
   std::string rule;
   std::string details;  // further lines, such as a traceback
+  // As in sim::Violation. If this is empty, the message has the form "CAUSE" or "CAUSE: DETAILS".
+  std::string cause;
+  bool is_cause_exact;
 };
 
 // The usual rule for MachineFailed.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/hosted/cluster_layout.hpp"
+#include "sim/hosted/failure_text.hpp"
 #include "sim/world/connections.hpp"
 
 namespace lockstep::hosted {
@@ -10,6 +11,15 @@ namespace lockstep::hosted {
 constexpr sim::RemarkKind doubtful_declaration{"doubtful_declaration"};
 constexpr sim::RemarkKind doubtful_behaviour{"doubtful_behaviour"};
 constexpr sim::RemarkKind misdirected_request{"misdirected_request"};
+
+void Run::fail_step(NodeId node, const Event& event, const MachineFailed& failed) {
+  MachineFailed of_node =
+      failure_of(display_name(node), failed, fmt::format("step {}: {}", steps, to_text(event)));
+  if (!in_world) throw std::runtime_error(of_node.what() + ("\n" + failed.details));
+  if (failed.rule == library_failure && definition.description().library.empty())
+    of_node.rule = machine_failure;
+  failure = std::move(of_node);
+}
 
 void Run::add_remarks(sim::Remarks& remarks) const {
   // Only its text identifies a warning that the protocol's own program has worded.

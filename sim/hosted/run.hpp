@@ -19,7 +19,6 @@
 #include "sim/hosted/administration/requests.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/definition.hpp"
-#include "sim/hosted/failure_text.hpp"
 #include "sim/hosted/isolation/shared_state_check.hpp"
 #include "sim/hosted/node_folders.hpp"
 #include "sim/hosted/service/checker.hpp"
@@ -80,7 +79,9 @@ struct Run {
     }
   }
 
-  // These three are in run.cpp.
+  // These are in run.cpp.
+  // Sets `failure`, or throws unless the run is `in_world`.
+  void fail_step(NodeId node, const Event& event, const MachineFailed& failed);
   // Adds the probable mistakes of the protocol's author that the run has revealed so far.
   void add_remarks(sim::Remarks& remarks) const;
   [[nodiscard]] std::vector<double> samples_of(const std::string& distribution);
@@ -164,12 +165,7 @@ class MachineValue {
       if (recorder_) recorder_->stepped(now, event, *machine_, effects, first);
     } catch (const MachineFailed& failed) {
       effects.clear();
-      const std::string message =
-          failure_text(display_name(node_), failed.what(), run_->steps, to_text(event));
-      if (!run_->in_world) throw std::runtime_error(message + "\n" + failed.details);
-      const bool lacks_rule =
-          failed.rule == library_failure && run_->definition.description().library.empty();
-      run_->failure.emplace(lacks_rule ? machine_failure : failed.rule, message, failed.details);
+      run_->fail_step(node_, event, failed);
     }
   }
 

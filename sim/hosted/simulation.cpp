@@ -13,6 +13,7 @@
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/completion.hpp"
 #include "sim/hosted/definition.hpp"
+#include "sim/hosted/failure_text.hpp"
 #include "sim/hosted/operator.hpp"
 #include "sim/hosted/run.hpp"
 #include "sim/hosted/seen_events.hpp"
@@ -218,7 +219,15 @@ class SessionWatch : public sim::PlainWatch {
     if (run_.session().violations.empty() && !run_.failure) return;
     for (auto& violation : std::exchange(run_.session().violations, {}))
       report(std::move(violation));
-    if (run_.failure) report({run_.failure->rule, run_.failure->what(), node, now});
+    if (run_.failure) report_failure(with_cause(*run_.failure));
+  }
+  void report_failure(const MachineFailed& failure) {
+    report({.rule = failure.rule,
+            .text = failure.what(),
+            .node = node_,
+            .at = now_,
+            .cause = text::one_line(failure.cause),
+            .is_cause_exact = failure.is_cause_exact});
   }
   void report(sim::Violation violation) {
     if (!reported_.insert(violation.rule).second) return;

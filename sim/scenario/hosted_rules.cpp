@@ -76,7 +76,7 @@ const RuleRows& server_rule_table() {
         RuleTiming::steps,
         /*uses_deadline=*/true},
        by_pattern},
-      {general_rule("internal check"), by_pattern}};
+      {general_rule("internal check"), by_cause}};
   return table;
 }
 

@@ -15,7 +15,7 @@ enum class Sameness : std::uint8_t {
   by_rule,
   // If the texts differ only in numbers, nodes and quoted values, and so come from the same check.
   by_pattern,
-  // If the user's code has failed at the same place, whatever its message and its event.
+  // If code has failed with the same Violation::cause, whatever its message and its event.
   by_cause
 };
 

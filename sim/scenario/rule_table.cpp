@@ -61,7 +61,8 @@ RuleRows make_general_rules() {
       {{"internal check", safety,
         "No assertion fails in the protocol's code or in Lockstep, and every message is accounted "
         "for.",
-        any_run, guard}},
+        any_run, guard},
+       by_cause},
       {{"machine failure", safety,
         "No step of a node throws an exception, crashes or fails to return.", any_run, guard},
        by_cause},

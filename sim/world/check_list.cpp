@@ -5,27 +5,59 @@
 
 #include <algorithm>
 #include <array>
-#include <cstddef>
 #include <nlohmann/json.hpp>
+#include <string_view>
 #include <tuple>
 #include <utility>
 
 #include "core/text/one_line.hpp"
-#include "sim/check/judging/evidence.hpp"
 #include "sim/scenario/rule_table.hpp"
 
 namespace lockstep::sim {
+namespace {
+
+struct StoredGap {
+  CheckList::Gap gap;
+  std::string_view name;
+  std::string_view old_remedy = {};  // by which the files of earlier versions show the gap
+};
+constexpr std::array<StoredGap, 7> stored_gaps{{
+    {CheckList::Gap::undecided, "undecided"},
+    {CheckList::Gap::no_liveness_promise, "no_liveness_promise",
+     "set recovers_within in its fuzzer settings, or pass --ignore recovery"},
+    {CheckList::Gap::unanswered_writes, "unanswered_writes",
+     "check that the nodes reply to writes, or make the faults milder"},
+    {CheckList::Gap::unanswered_reads, "unanswered_reads",
+     "check that the nodes reply to reads, or make the faults milder"},
+    {CheckList::Gap::no_write, "no_write",
+     "add a workload with writes, and check that the nodes reply to them"},
+    {CheckList::Gap::no_read, "no_read",
+     "add a workload with reads, and check that the nodes reply to them"},
+    {CheckList::Gap::no_success, "no_success",
+     "add a workload, check that the nodes reply, or make the run longer or its faults milder"},
+}};
+
+CheckList::Gap stored_gap(const nlohmann::ordered_json& item) {
+  const std::string name = item.value("gap", ""), remedy = item.value("remedy", "");
+  for (const StoredGap& one : stored_gaps) {
+    if (name.empty() ? !remedy.empty() && remedy == one.old_remedy : name == one.name)
+      return one.gap;
+  }
+  return CheckList::Gap::other;
+}
 
 // A sum keeps the gap of the run that came closest to a check. That no operation succeeded in one
 // run says nothing about the others.
-static std::ptrdiff_t distance_from_check(const CheckList::Entry& entry) {
-  using Gap = judging::EvidenceGap;
-  static const std::array remedies{
-      Gap{Gap::Kind::no_success}.remedy(), Gap{Gap::Kind::no_read}.remedy(),
-      Gap{Gap::Kind::no_write}.remedy(), Gap{Gap::Kind::no_read, Instant()}.remedy(),
-      Gap{Gap::Kind::no_write, Instant()}.remedy()};
-  return remedies.end() - std::ranges::find(remedies, entry.remedy);
+CheckList::Gap distance_from_check(const CheckList::Entry& entry) {
+  return std::max(entry.gap, CheckList::Gap::undecided);
 }
+
+std::string share_of_runs(const CheckList::Entry& entry) {
+  if (entry.judged == 0) return {};
+  return fmt::format("in {} of {} runs, ", entry.not_judged, entry.judged + entry.not_judged);
+}
+
+}  // namespace
 
 std::string not_checked_text(const std::vector<std::string>& names, const std::string& reason,
                              const std::string& remedy) {
@@ -39,10 +71,14 @@ std::string not_checked_text(const std::vector<std::string>& names, const std::s
 
 void CheckList::judged(const std::string& name) { entries_[name] = {.judged = 1}; }
 
-void CheckList::skipped(const std::string& name, std::string reason, std::string remedy) {
+void CheckList::skipped(const std::string& name, std::string reason, std::string remedy, Gap gap) {
   Entry& entry = entries_[name];
-  entry = {0, std::max<std::uint64_t>(entry.judged + entry.not_judged, 1), std::move(reason),
-           std::move(remedy)};
+  entry = {0,
+           std::max<std::uint64_t>(entry.judged + entry.not_judged, 1),
+           std::move(reason),
+           std::move(remedy),
+           false,
+           gap};
 }
 
 void CheckList::waived(const std::string& name, std::string key) {
@@ -77,10 +113,7 @@ std::vector<std::string> CheckList::warnings(bool partly) const {
   std::map<std::tuple<std::string, std::string, std::string>, std::vector<std::string>> groups;
   for (const auto& [name, entry] : entries_) {
     if (entry.not_judged == 0 || (entry.judged > 0 && !partly)) continue;
-    const std::string share =
-        entry.judged == 0
-            ? ""
-            : fmt::format("in {} of {} runs, ", entry.not_judged, entry.judged + entry.not_judged);
+    const std::string share = share_of_runs(entry);
     if (entry.waived) {
       lines.push_back(fmt::format("not checked: {}{} ({})", share, name, entry.reason));
     } else {
@@ -93,6 +126,20 @@ std::vector<std::string> CheckList::warnings(bool partly) const {
   }
   for (std::string& line : lines) line = text::one_line(line);
   return lines;
+}
+
+std::string CheckList::warning_about(const std::string& name) const {
+  const auto found = entries_.find(name);
+  if (found == entries_.end() || found->second.not_judged == 0) return {};
+  const auto group = [](const Entry& one) {
+    return std::make_tuple(share_of_runs(one), std::tie(one.reason, one.remedy, one.waived));
+  };
+  CheckList alike;
+  for (const auto& [other, entry] : entries_) {
+    if (other == name || (!entry.waived && group(entry) == group(found->second)))
+      alike.entries_[other] = entry;
+  }
+  return alike.warnings().front();
 }
 
 std::string CheckList::judged_line() const {
@@ -142,6 +189,8 @@ nlohmann::ordered_json CheckList::json() const {
     item["reason"] = entry.reason;
     item["remedy"] = entry.remedy;
     item["waived"] = entry.waived;
+    const auto stored = std::ranges::find(stored_gaps, entry.gap, &StoredGap::gap);
+    if (stored != stored_gaps.end()) item["gap"] = std::string(stored->name);
   }
   return list;
 }
@@ -152,7 +201,8 @@ CheckList CheckList::from_json(const nlohmann::ordered_json& json) {
     const std::uint64_t once = item.at("judged").get<bool>() ? 1 : 0;
     list.entries_[item.at("name").get<std::string>()] = {
         item.value("runs_judged", once), item.value("runs_not_judged", 1 - once),
-        item.value("reason", ""), item.value("remedy", ""), item.value("waived", false)};
+        item.value("reason", ""),        item.value("remedy", ""),
+        item.value("waived", false),     stored_gap(item)};
   }
   return list;
 }

@@ -12,16 +12,30 @@ namespace lockstep::sim {
 
 class CheckList {
  public:
+  // Why a check was not judged, where a decision depends on it.
+  enum class Gap : std::uint8_t {
+    other,
+    no_liveness_promise,
+    undecided,  // the checker gave up
+    // From here on, each gap leaves a run further from its check.
+    unanswered_writes,  // some were tried, and none succeeded
+    unanswered_reads,
+    no_write,
+    no_read,
+    no_success
+  };
   struct Entry {
     std::uint64_t judged = 0, not_judged = 0;  // runs
     std::string reason = {}, remedy = {};      // of a run that did not judge the check
     bool waived = false;  // the scenario switches the check off; `reason` names the key
+    Gap gap = Gap::other;
   };
 
   // For one run. Each call replaces what the list says about that check.
   void judged(const std::string& name);
   // The reason is a clause, such as "no read succeeded". The remedy is an imperative.
-  void skipped(const std::string& name, std::string reason, std::string remedy);
+  void skipped(const std::string& name, std::string reason, std::string remedy,
+               Gap gap = Gap::other);
   void waived(const std::string& name, std::string key);
   void remove(const std::string& name) { entries_.erase(name); }
 
@@ -35,6 +49,8 @@ class CheckList {
   // One line for each reason why checks were not judged. A check that some runs judged is included
   // only with `partly`.
   [[nodiscard]] std::vector<std::string> warnings(bool partly = true) const;
+  // The line of warnings() that names this check, or nothing.
+  [[nodiscard]] std::string warning_about(const std::string& name) const;
   // "checked: agreement, validity\n", or nothing.
   [[nodiscard]] std::string judged_line() const;
   // That line and the warnings.

@@ -31,6 +31,34 @@ TEST_CASE("a list of checks adds up in any order, and survives JSON") {
   CHECK(sum.strict_objection().empty());
 }
 
+TEST_CASE("a sum keeps the gap that is closest to a check, whatever its words") {
+  using Gap = CheckList::Gap;
+  CheckList sum, closer;
+  sum.skipped("linearizability", "a", "a", Gap::no_success);
+  closer.skipped("linearizability", "z", "z", Gap::unanswered_reads);
+  sum += CheckList::from_json(closer.json());
+  CHECK(sum.entries().at("linearizability").gap == Gap::unanswered_reads);
+  CHECK(sum.entries().at("linearizability").reason == "z");
+}
+
+TEST_CASE("the gap of a file that an earlier version wrote follows from its remedy") {
+  const CheckList old = CheckList::from_json(nlohmann::ordered_json::parse(R"([
+      {"name": "a", "judged": false, "reason": "no read succeeded",
+       "remedy": "check that the nodes reply to reads, or make the faults milder"},
+      {"name": "b", "judged": false, "reason": "expect.ignore", "remedy": "", "waived": true}])"));
+  CHECK(old.entries().at("a").gap == CheckList::Gap::unanswered_reads);
+  CHECK(old.entries().at("b").gap == CheckList::Gap::other);
+}
+
+TEST_CASE("the warning about a check names the others with the same reason") {
+  CheckList checks;
+  checks.judged("a");
+  for (const char* name : {"b", "d"}) checks.skipped(name, "nobody decided", "wait");
+  checks.skipped("c", "nobody read", "wait");
+  CHECK(checks.warning_about("d") == "warning: nobody decided, so b, d were not checked; wait");
+  CHECK(checks.warning_about("a").empty());
+}
+
 TEST_CASE("strict mode requires a check that somebody has asked for") {
   CheckList checks;
   CHECK(checks.strict_objection().starts_with("strict mode requires at least one check"));

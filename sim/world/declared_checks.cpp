@@ -4,7 +4,6 @@
 #include <string>
 #include <utility>
 
-#include "sim/check/judging/evidence.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/rounds.hpp"
@@ -114,10 +113,8 @@ void list_assertions(const Expect& expect, CheckList& checks) {
 
 // The checker of linearizability sees only the operations on single keys, and may have seen none.
 void correct_reason_of_linearizability(Outcome& outcome) {
-  using Gap = judging::EvidenceGap;
   const auto entry = outcome.checks.entries().find("linearizability");
-  if (entry == outcome.checks.entries().end() ||
-      entry->second.reason != Gap{Gap::Kind::no_success}.reason() ||
+  if (entry == outcome.checks.entries().end() || entry->second.gap != CheckList::Gap::no_success ||
       evidence_of(outcome).operations.value_or(0) == 0)
     return;
   outcome.checks.skipped(

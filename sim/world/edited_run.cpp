@@ -206,7 +206,8 @@ std::vector<std::string> run_with_edits(RunState& run, Stepper& driver, Editable
 void note_skipped_edits(std::vector<std::string> reasons, Outcome& outcome) {
   if (!reasons.empty() && outcome.verdict == RunVerdict::pass)
     outcome.verdict = RunVerdict::undecided;
-  for (std::string& reason : reasons) outcome.reasons.push_back(std::move(reason));
+  outcome.reasons.insert(outcome.reasons.end(), reasons.begin(), reasons.end());
+  outcome.skipped_edits = std::move(reasons);
 }
 
 Listener without_edited_arrivals(const Edits& edits, const Listener& listener) {

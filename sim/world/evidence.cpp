@@ -8,6 +8,7 @@
 #include "sim/scenario/rounds.hpp"
 #include "sim/world/fabric/fabric.hpp"
 #include "sim/world/idle_remarks.hpp"
+#include "sim/world/model_checks.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -144,7 +145,7 @@ bool list_linearizability(bool any_succeeded, bool has_read, bool has_write, Che
     using Kind = judging::EvidenceGap::Kind;
     const Kind missing = has_read ? Kind::no_write : Kind::no_read;
     const judging::EvidenceGap gap{any_succeeded ? missing : Kind::no_success};
-    checks.skipped(rule, gap.reason(), gap.remedy());
+    skip_check(rule, gap, checks);
   } else {
     checks.judged(rule);
   }

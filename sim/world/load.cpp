@@ -96,7 +96,7 @@ void Load::end(Instant now) {
       operation.outcome = HistoryOperation::Outcome::failed;
       operation.returned = now;
       operation.returned_order = ++next_place_;
-      operation.reason = "never sent";
+      operation.reason = never_sent_reason;
     }
   }
 }

@@ -24,15 +24,30 @@ void list_models(std::span<const judging::ModelVerdict> verdicts, CheckList& che
   for (const judging::ModelVerdict& verdict : verdicts) checks.judged(rule_of_model(verdict.model));
   for (const judging::ModelVerdict& verdict : verdicts) {
     const std::string rule = rule_of_model(verdict.model);
-    if (verdict.gap) checks.skipped(rule, verdict.gap->reason(), verdict.gap->remedy());
-    if (verdict.is_undecided()) skip_check(rule, verdict.result.reason, checks);
+    if (verdict.gap) skip_check(rule, *verdict.gap, checks);
+    if (!verdict.is_undecided()) continue;
+    const judging::Result& result = verdict.result;
+    checks.skipped(rule, result.reason_without_remedy(),
+                   result.remedy.empty() ? "use fewer operations" : result.remedy,
+                   CheckList::Gap::undecided);
   }
 }
 
-void skip_check(const std::string& rule, const std::string& why, CheckList& checks) {
-  const std::size_t end = why.rfind("; ");
-  checks.skipped(rule, why.substr(0, end),
-                 end == std::string::npos ? "use fewer operations" : why.substr(end + 2));
+static CheckList::Gap listed_gap(const judging::EvidenceGap& gap) {
+  using Kind = judging::EvidenceGap::Kind;
+  using Gap = CheckList::Gap;
+  switch (gap.kind) {
+    case Kind::no_success: return Gap::no_success;
+    case Kind::no_read: return gap.first_attempt ? Gap::unanswered_reads : Gap::no_read;
+    case Kind::no_write: return gap.first_attempt ? Gap::unanswered_writes : Gap::no_write;
+    case Kind::no_session:
+    case Kind::no_obligation: break;
+  }
+  return Gap::other;
+}
+
+void skip_check(const std::string& rule, const judging::EvidenceGap& gap, CheckList& checks) {
+  checks.skipped(rule, gap.reason(), gap.remedy(), listed_gap(gap));
 }
 
 }  // namespace lockstep::sim

@@ -14,7 +14,6 @@ void report_models(std::span<const judging::ModelVerdict> verdicts, Instant now,
                    std::vector<Violation>& violations, Outcome& outcome);
 // A rule counts as judged only if all its models were.
 void list_models(std::span<const judging::ModelVerdict> verdicts, CheckList& checks);
-// `why` is a reason, and after a semicolon the remedy.
-void skip_check(const std::string& rule, const std::string& why, CheckList& checks);
+void skip_check(const std::string& rule, const judging::EvidenceGap& gap, CheckList& checks);
 
 }  // namespace lockstep::sim

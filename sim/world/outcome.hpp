@@ -80,7 +80,8 @@ struct Outcome {
   // The figures that include an interval or an operation that was still open at the end of the run.
   // Their true values may be higher, so they satisfy no upper limit.
   std::vector<std::string> lower_bounds = {};
-  PremiseSigns signs = {};  // besides the coverage conditions and the metrics
+  PremiseSigns signs = {};                      // besides the coverage conditions and the metrics
+  std::vector<std::string> skipped_edits = {};  // why each was not applied; also among the reasons
 
   [[nodiscard]] std::optional<double> find_figure(std::string_view name) const;
   [[nodiscard]] double figure(std::string_view name) const;  // asserts that there is one

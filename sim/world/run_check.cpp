@@ -12,13 +12,26 @@ namespace {
 constexpr const char* figure_rule = "expected figure";
 constexpr const char* recovery_claim_rule = "expected recovery";
 
-// The text of a violated assertion begins with its label and a space, and claim_told_of() reads no
-// further. `name` is the member or index below the key of `expect`. The parser labels the members
-// of lists with their paths, and a coverage condition is its own label.
+constexpr std::string_view recovery_claim_path = "expect.recovers_each_within";
+// The name of a coverage condition follows. The scenario may list the condition under an alias.
+constexpr std::string_view unseen_path = "expect.never.";
+
+// `name` is the member or index below the key of `expect`.
+std::string claim_path(const std::string& key, const std::string& name, bool is_in_list) {
+  return is_in_list ? fmt::format("expect.{}[{}]", key, name)
+                    : fmt::format("expect.{}.{}", key, name);
+}
+
+// The text of a violated assertion begins with its label and a space.
 std::string claim_label(const std::string& key, const std::string& name) {
   if (key == "figures") return name;
   if (key == "messages") return "the number of " + name;
-  return fmt::format("expect.{}[{}]", key, name);
+  return claim_path(key, name, true);
+}
+
+Violation violated_claim(std::string path, Violation violation) {
+  violation.assertion = std::move(path);
+  return violation;
 }
 
 // What the operation came to, where that is not what is claimed.
@@ -48,14 +61,17 @@ std::string unlike_answers(const AnswerClaim& claim, const std::vector<HistoryOp
   return unlike;
 }
 
-void judge_number(const std::string& what, double number, const Limit& limit, Instant now,
-                  std::vector<Violation>& violations, bool is_lower_bound = false) {
+void judge_number(const std::string& key, const std::string& name, double number,
+                  const Limit& limit, Instant now, std::vector<Violation>& violations,
+                  bool is_lower_bound = false) {
   if (is_lower_bound ? limit.admits_at_least(number) : limit.admits(number)) return;
   const std::string found = is_lower_bound
                                 ? "at least " + figure_text(number) + " (still open at the end)"
                                 : figure_text(number);
+  const std::string text =
+      claim_label(key, name) + " is " + found + ", but is expected to be " + limit.text;
   violations.push_back(
-      {figure_rule, what + " is " + found + ", but is expected to be " + limit.text, nobody, now});
+      violated_claim(claim_path(key, name, false), {figure_rule, text, nobody, now}));
 }
 
 }  // namespace
@@ -100,10 +116,11 @@ void RunCheck::judge_wait(Instant now, Recovery recovery) {
   recovery.finished();
   waited_ = std::max(waited_ + recovery.waited(now), recovery.longest_relapse(now).length);
   if (waited_ > *bound)
-    found_.push_back({recovery_claim_rule,
-                      "no progress within " + to_text(*bound) + " of " + to_text(*unrecovered_) +
-                          ", when a fault started or ended",
-                      nobody, now});
+    found_.push_back(violated_claim(std::string(recovery_claim_path),
+                                    {recovery_claim_rule,
+                                     "no progress within " + to_text(*bound) + " of " +
+                                         to_text(*unrecovered_) + ", when a fault started or ended",
+                                     nobody, now}));
   if (waited_ > *bound || (recovery.recovered && !recovery.outage_since)) unrecovered_.reset();
 }
 
@@ -111,7 +128,7 @@ void RunCheck::ends(Instant now, const Recovery& recovery) {
   for (StateCheck& state : states_) add(state.ends(now));
   for (std::size_t i = 0; i < sent_.size(); ++i) {
     const auto& [kind, limit] = claims_.messages[i];
-    judge_number(claim_label("messages", kind), sent_[i], limit, now, found_);
+    judge_number("messages", kind, sent_[i], limit, now, found_);
   }
   const std::optional<Instant> unrecovered = unrecovered_;
   judge_wait(now, recovery);
@@ -145,22 +162,34 @@ void RunCheck::doubt(Instant ended, Outcome& outcome) const {
               "recovery from the fault at " + to_text(*unrecovered_));
 }
 
-Json claim_told_of(const Json& expect, const std::string& rule, const std::string& text) {
+Json only_assertion(const Json& expect, const std::string& path) {
   Json alone = Json::object();
+  if (path.starts_with(unseen_path)) alone["never"].push_back(path.substr(unseen_path.size()));
   for (const std::string key : keys_of_run_claims) {
     if (!expect.contains(key)) continue;
     const Json& claims = expect[key];
-    if (claims.is_string() && rule == recovery_claim_rule) alone[key] = claims;
-    if (claims.is_string() || claims.is_object() != (rule == figure_rule)) continue;
+    if (path == "expect." + key) alone[key] = claims;
     for (const auto& [name, claim] : claims.items()) {
-      if (!text.starts_with(claim_label(key, name) + ' ')) continue;
+      if (path != claim_path(key, name, claims.is_array())) continue;
       (claims.is_object() ? alone[key][name] : alone[key].emplace_back()) = claim;
     }
   }
-  // The label is the condition itself, whereas the scenario may use an alias.
-  if (rule == "expected state" && !text.starts_with("expect."))
-    alone["never"].push_back(text.substr(0, text.find(' ')));
   return alone;
+}
+
+Json claim_told_of(const Json& expect, const std::string& rule, const std::string& text) {
+  if (rule == recovery_claim_rule) return only_assertion(expect, std::string(recovery_claim_path));
+  for (const std::string key : keys_of_run_claims) {
+    const Json claims = expect.value(key, Json());
+    if (claims.is_object() != (rule == figure_rule)) continue;
+    for (const auto& claim : claims.items()) {
+      if (text.starts_with(claim_label(key, claim.key()) + ' '))
+        return only_assertion(expect, claim_path(key, claim.key(), claims.is_array()));
+    }
+  }
+  const std::string label = text.substr(0, text.find(' '));
+  const bool is_condition = rule == "expected state" && label.find('[') == std::string::npos;
+  return is_condition ? only_assertion(expect, std::string(unseen_path) + label) : Json::object();
 }
 
 void judge_claims(const RunClaims& claims, const std::vector<HistoryOperation>& history,
@@ -168,20 +197,21 @@ void judge_claims(const RunClaims& claims, const std::vector<HistoryOperation>& 
                   std::vector<Violation>& violations, Outcome& outcome) {
   for (const auto& [name, limit] : claims.figures) {
     if (const auto figure = outcome.find_figure(name))
-      judge_number(claim_label("figures", name), *figure, limit, now, violations,
-                   outcome.is_lower_bound(name));
+      judge_number("figures", name, *figure, limit, now, violations, outcome.is_lower_bound(name));
     else
       outcome.checks.skipped("expect.figures " + name, not_observable_reason,
                              not_observable_remedy);
   }
   for (const AnswerClaim& claim : claims.answers) {
     if (const std::string unlike = unlike_answers(claim, history); !unlike.empty())
-      violations.push_back({"expected answer", claim.text + " " + unlike, claim.client, now});
+      violations.push_back(violated_claim(
+          claim.path, {"expected answer", claim.text + " " + unlike, claim.client, now}));
   }
   for (const std::string& witness : claims.unseen) {
     if (witnesses.contains(witness))
-      violations.push_back(
-          {"expected state", witness + " was seen, but is listed in expect.never", nobody, now});
+      violations.push_back(violated_claim(
+          std::string(unseen_path) + witness,
+          {"expected state", witness + " was seen, but is listed in expect.never", nobody, now}));
   }
 }
 

@@ -47,7 +47,9 @@ class RunCheck {
   std::optional<Instant> without_majority_;  // the fault from which the run never recovered
 };
 
-// Of a scenario's "expect", the claim alone that a violation speaks of.
+// Of a scenario's "expect", only the assertion that has this path; see Violation::assertion.
+[[nodiscard]] Json only_assertion(const Json& expect, const std::string& path);
+// The same for a violation that lacks the path, from the label with which its text begins.
 [[nodiscard]] Json claim_told_of(const Json& expect, const std::string& rule,
                                  const std::string& text);
 

@@ -71,8 +71,10 @@ TEST_CASE("a violation leads back to its claim, which alone is kept for shrinkin
   const Json all = Json::parse(R"({"figures": {"candidacies": 9, "highest_term": 1},
       "messages": {"vote_request": 9}, "never": ["split_vote", "crashed", {"n1": {"term": 1}}]})");
   std::string kept;
-  for (const Violation& one : outcome_of_story(plain_story, {{"expect", all.dump()}}).violations)
-    kept += claim_told_of(all, one.rule, one.text).dump();
+  for (const Violation& one : outcome_of_story(plain_story, {{"expect", all.dump()}}).violations) {
+    kept += only_assertion(all, one.assertion).dump();
+    CHECK(claim_told_of(all, one.rule, one.text) == only_assertion(all, one.assertion));
+  }
   CHECK(kept == R"({"never":[{"n1":{"term":1}}]}{"messages":{"vote_request":9}})"
                 R"({"figures":{"candidacies":9}}{"never":["crashed"]})");
 }

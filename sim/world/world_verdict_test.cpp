@@ -98,8 +98,8 @@ TEST_CASE("a check that fails in a machine is the violation internal check, and 
   const Violation& violation = told.outcome.violations[0];
   CHECK(violation.rule == "internal check");
   CHECK(violation.text.find("told to break") != std::string::npos);
-  // Stored fingerprints end before " on ", so this separator cannot change.
-  CHECK(violation.text.find(" on requested") != std::string::npos);
+  CHECK(violation.text.starts_with(violation.cause + " on requested"));
+  CHECK(violation.cause.ends_with("told to break"));
   CHECK(violation.node == NodeId(1));
   CHECK(violation.at == ms(100));
   CHECK(told.outcome.ended == ms(100));

@@ -13,7 +13,7 @@ from source import Source
 SEARCHES = ("sim/search/", "sim/program/fuzz/")
 _FAULT_KEY = re.compile(r'(?:\.key = |_spec\(\s*)"(\w+)"')
 _RULE = r"(?:rule|violates)"
-_MESSAGE = r"(?:text|reason|error|message|why|what\(\))"
+_MESSAGE = r"(?:text|reason|remedy|body|error|message|why|what\(\))"
 
 
 @dataclass(frozen=True)
@@ -40,7 +40,7 @@ CEILINGS = (
     Ceiling(26, "places where a search parses a scenario from text",
             "pass on the Scenario that was parsed already, and do not print one to parse it again", SEARCHES,
             r"\b(?:parse_scenario|Document::from_text)\(", counts_lines=False),
-    Ceiling(9, "lines that decide by the words of a message",
+    Ceiling(3, "lines that decide by the words of a message",
             "give the result a typed member, such as an enum, and test that", ("sim/", "net/", "node/", "clients/"),
             rf'{_MESSAGE}\)?(?:(?:\.|->)(?:starts_with|ends_with|r?find)\(| [=!]= )"[a-z]+ [a-z]'),
 )

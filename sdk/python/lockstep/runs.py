@@ -80,14 +80,22 @@ def sweep(scenario: Place, axes: Mapping[str, Any] | None = None, /, *, repeat: 
     path = _reusable_table(command) if reuse else None
     if path is None:
         said = command("--quiet", jobs=jobs)
-        table = re.search(r"not passed.*?: (.*runs\.csv)$", said, re.MULTILINE)
-        if not table:
+        path = _printed_table(said)
+        if path is None:
             raise UserError(f"{os.fspath(scenario)}: the sweep left no table: {said.strip()}; try {COMMAND} sweep")
-        path = table[1]
     result = Sweep(pathlib.Path(path).resolve())
     if not quiet:
         log_remarks(result.manifest)
     return result
+
+
+def _printed_table(printed: str) -> str | None:
+    """A sweep prints the path of its table last, after a colon. The path may contain colons too."""
+    for line in reversed(printed.splitlines()):
+        for colon in re.finditer(": ", line):
+            if (path := line[colon.end():]).endswith("runs.csv") and os.path.isfile(path):
+                return path
+    return None
 
 
 def _reusable_table(command: Callable[..., str]) -> str | None:

@@ -33,7 +33,7 @@ class AccessReader {
           accesses.push_back(found(operation, part.key, part.value));
       }
     } else {
-      refuse(operation, "does not fit the data type; choose another model");
+      refuse_type(operation);
     }
     return accesses;
   }
@@ -44,6 +44,9 @@ class AccessReader {
 
   [[noreturn]] static void refuse(const HistoryOperation& operation, const std::string& why) {
     throw HistoryRefused(named(operation) + " " + why);
+  }
+  [[noreturn]] static void refuse_type(const HistoryOperation& operation) {
+    throw HistoryRefused(named(operation) + " does not fit the data type", "choose another model");
   }
 
   static Index number(Numbers& numbers, std::vector<std::string>& texts, const std::string& text) {
@@ -98,7 +101,7 @@ class AccessReader {
             {swaps ? Kind::read : Kind::read_other, name, value(operation.expected)});
       if (swaps) accesses.push_back({Kind::write, name, value(operation.value)});
     } else {
-      refuse(operation, "does not fit the data type; choose another model");
+      refuse_type(operation);
     }
   }
 
@@ -169,11 +172,20 @@ std::vector<Index> client_operations(Operations history) {
 Result violated(std::string reason, std::vector<Index> conflict) {
   return {Result::Verdict::violated, "", std::move(reason), std::move(conflict)};
 }
-Result undecided(std::string reason) { return {Result::Verdict::undecided, "", std::move(reason)}; }
+Result undecided(std::string reason, std::string remedy) {
+  if (!remedy.empty()) reason += "; " + remedy;
+  return {Result::Verdict::undecided, "", std::move(reason), {}, std::move(remedy)};
+}
+
+Result out_of_steps(const std::string& search) {
+  Result result = undecided(search + " reached its limit");
+  result.is_out_of_steps = true;
+  return result;
+}
 
 Result unless_overlapping(const Sessions& sessions, Result result) {
   if (result.verdict != Result::Verdict::valid || !sessions.overlap) return result;
-  return undecided("operations of one client overlap; let each client wait for its replies");
+  return undecided("operations of one client overlap", "let each client wait for its replies");
 }
 
 Result with_text(Operations history, const Options& options, Result result) {

@@ -68,7 +68,8 @@ struct Sessions {
 [[nodiscard]] std::vector<Index> client_operations(Operations history);
 
 [[nodiscard]] Result violated(std::string reason, std::vector<Index> conflict);
-[[nodiscard]] Result undecided(std::string reason);
+[[nodiscard]] Result undecided(std::string reason, std::string remedy = {});
+[[nodiscard]] Result out_of_steps(const std::string& search);
 // Turns a pass into `undecided` if the sessions overlap.
 [[nodiscard]] Result unless_overlapping(const Sessions& sessions, Result result);
 // Keeps a few conflicting operations, and writes the result's text.

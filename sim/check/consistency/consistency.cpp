@@ -54,8 +54,7 @@ Result check_serial_order(const Accesses& accesses, const Sources& sources, std:
   options.zero_is_absent = false;
   const auto findings = maelstrom::check_isolation(as_transactions(accesses, sources), options);
   if (findings.violations.empty())
-    return findings.notes.empty() ? Result()
-                                  : undecided("the search for an order reached its limit");
+    return findings.notes.empty() ? Result() : out_of_steps("the search for an order");
   std::vector<Index> conflict;
   for (const std::size_t step : findings.involved) conflict.push_back(sources.steps[step].place);
   for (const std::size_t step : findings.involved) {
@@ -93,7 +92,7 @@ Result search_register_order(const Accesses& accesses, std::uint64_t steps) {
                        steps);
   }
   if (has_verb(history, "cas") || has_verb(history, "append"))
-    return undecided("transactions are mixed with cas or append; use only reads and writes");
+    return undecided("transactions are mixed with cas or append", "use only reads and writes");
   Registers registers;
   std::vector<Registers::Action> actions(history.size());
   const auto part = [&](bool writes, Index key, Index value) {
@@ -116,14 +115,15 @@ Result check_sessions(const Accesses& accesses, const Options& options) {
   const bool sequential = options.model == "sequential";
   if (options.type == DataType::counter || has_verb(history, "remove") ||
       (sequential && options.type > DataType::lists))
-    throw HistoryRefused(options.model + " is not defined for this data type; use convergence");
+    throw HistoryRefused(options.model + " is not defined for this data type", "use convergence");
   const Sessions sessions(history, client_operations(history));
   Sources sources(accesses, sessions, sequential || options.model == "causal");
   if (sources.violation) return *sources.violation;
   const auto is_clear = [&](const Sources::Read& read) {
     return !read.ambiguous && sources.steps[read.step].acknowledged;
   };
-  const bool is_plain = sources.gap.empty() && std::ranges::all_of(sources.reads, is_clear);
+  const bool is_plain =
+      sources.gap.verdict == Result::Verdict::valid && std::ranges::all_of(sources.reads, is_clear);
   // Linearizability implies every model, and it is much easier to prove if values repeat.
   if ((!is_plain || sessions.overlap) && sessions.timed && options.type == DataType::registers &&
       !has_verb(history, "txn") &&

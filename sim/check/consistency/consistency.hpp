@@ -57,6 +57,13 @@ struct Result {
   std::string text = {};
   std::string reason = {};                   // the same without the operations
   std::vector<std::uint32_t> conflict = {};  // their places in the history
+  // If it is undecided:
+  std::string remedy = {};       // the end of `reason`, after a semicolon; empty if none is known
+  bool is_out_of_steps = false;  // a higher Options::steps may help
+
+  [[nodiscard]] std::string reason_without_remedy() const {
+    return remedy.empty() ? reason : reason.substr(0, reason.size() - remedy.size() - 2);
+  }
 };
 
 // Throws HistoryRefused if an operation does not fit the data type, or the model does not apply to

@@ -48,7 +48,7 @@ Result check_final_register(const KeyHistory& key, Index initial) {
   std::map<Index, std::vector<Index>> overwritten;  // by value: the proof; empty if it may remain
   for (const KeyUse& write : key.writes) {
     if (write.access->kind == Access::Kind::extend)
-      return undecided("a register has appends to its text; use puts, or lists");
+      return undecided("a register has appends to its text", "use puts, or lists");
     if (!is_acknowledged(*write.operation)) continue;
     latest[replica_of(write)] = &write;
     overwritten[initial] = {write.place};
@@ -269,7 +269,8 @@ Result check_convergence(const Accesses& accesses, const Options& options) {
         key.final_reads.empty() && !key.writes.empty()
             ? undecided(
                   (accesses.keys[index].empty() ? "the history" : "key " + accesses.keys[index]) +
-                  " has no final read; read it at every node after the writes have spread")
+                      " has no final read",
+                  "read it at every node after the writes have spread")
             : Result()};
     for (const Result& result : results) {
       if (result.verdict == Result::Verdict::violated) return result;

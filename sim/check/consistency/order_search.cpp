@@ -226,8 +226,7 @@ Result search_order(Operations history, const Specification& specification, std:
   OrderSearch search(history, specification, places, forever, history.size());
   const Result::Verdict verdict = search.run(budget);
   if (verdict == Result::Verdict::valid) return unless_overlapping(sessions, {});
-  if (verdict == Result::Verdict::undecided)
-    return undecided("the search for an order reached its limit");
+  if (verdict == Result::Verdict::undecided) return out_of_steps("the search for an order");
   return explain_order(history, specification, places, forever, search.blocked());
 }
 

@@ -14,7 +14,8 @@ Sources::Sources(const Accesses& accesses, const Sessions& sessions, bool atomic
   for (const auto& [written, writes] : by_value_) {
     if (!all_.has_elements() || writes.size() == 1) continue;
     left_out_[written.first] = true;
-    gap = "an element is added twice to key " + all_.keys[written.first] + "; use unique values";
+    gap = undecided("an element is added twice to key " + all_.keys[written.first],
+                    "use unique values");
   }
   for (Index step = 0; step < steps.size() && !violation; ++step) add_reads(step);
   if (!all_.has_elements()) require_writers();
@@ -41,7 +42,8 @@ void Sources::add_writes(Index step) {
     if (access.kind == Access::Kind::write) written[access.key].push_back(access.value);
     if (access.kind != Access::Kind::extend) continue;
     left_out_[access.key] = true;
-    gap = "key " + all_.keys[access.key] + " has appends to a text; use puts, or lists";
+    gap =
+        undecided("key " + all_.keys[access.key] + " has appends to a text", "use puts, or lists");
   }
   for (const auto& [key, values] : written) {
     steps[step].written_keys.push_back(key);

@@ -38,7 +38,7 @@ class Sources {
   std::vector<Step> steps;  // by their start
   std::vector<Read> reads;
   std::optional<Result> violation;  // of a read that is wrong in every order
-  std::string gap;                  // why some accesses are left out
+  Result gap;                       // undecided if some accesses are left out
 
  private:
   using KeyAndValue = std::pair<Index, Index>;

@@ -423,14 +423,13 @@ Result check_visibility(const Accesses& accesses, Sources& sources, Guarantees g
     WriterSearch search(sources);
     std::uint64_t work = 0;
     do {
-      if (work > steps)
-        return undecided("the search for the writers of repeated values reached its limit");
+      if (work > steps) return out_of_steps("the search for the writers of repeated values");
       VisibilityCheck attempt(accesses, sources, guarantees, true);
       conflict = attempt.run();
       work += attempt.work();
     } while (conflict && search.avoid(*conflict));
   }
-  if (!conflict) return sources.gap.empty() ? Result() : undecided(sources.gap);
+  if (!conflict) return sources.gap;
   std::vector<Index> places;
   for (const Index step : conflict->steps) places.push_back(sources.steps[step].place);
   return violated(conflict->reason, places);

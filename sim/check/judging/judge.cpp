@@ -101,7 +101,11 @@ Result check_final_reads(const JudgedHistory& history, Operations operations,
   if (history.final_read_gap.empty() ||
       (found.verdict == Result::Verdict::violated && !history.may_have_settled_late))
     return found;
-  return {Result::Verdict::undecided, history.final_read_gap, history.final_read_gap};
+  return {Result::Verdict::undecided,
+          history.final_read_gap,
+          history.final_read_gap,
+          {},
+          history.final_read_remedy};
 }
 
 Result check_any_model(const JudgedHistory& history, Operations operations,
@@ -117,7 +121,7 @@ Result check_any_model(const JudgedHistory& history, Operations operations,
   if (is_linearizable) options.model = "strict-serializable";
   if (isolation_level(options.model) != nullptr) return check_isolation_level(operations, options);
   if (std::ranges::count(consistency::model_names(), options.model) == 0)
-    throw HistoryRefused("there is no model '" + options.model + "'; choose another one");
+    throw HistoryRefused("there is no model '" + options.model + "'", "choose another one");
   return consistency::check_model(operations, options);
 }
 
@@ -178,7 +182,7 @@ std::string why_not_applicable(const std::string& model,
 ModelVerdict judge_model(const JudgedHistory& history, const std::string& model,
                          const JudgeOptions& options) {
   if (history.has_own_model && options.own_model == nullptr)
-    throw HistoryRefused("only the protocol's own model can check this history; replay the run");
+    throw HistoryRefused("only the protocol's own model can check this history", "replay the run");
   if (model == "linearizable" && has_only_single_registers(history)) {
     ModelVerdict verdict = judge_linearizable_registers(history.operations, options.steps);
     if (verdict.gap && history.is_read_only) verdict.gap = gap_of(history, model);
@@ -207,7 +211,9 @@ std::vector<ModelVerdict> judge_promises(const JudgedHistory& history,
     try {
       verdicts.push_back(judge_model(history, model, options));
     } catch (const HistoryRefused& refused) {
-      verdicts.push_back({model, {Result::Verdict::undecided, refused.what(), refused.what()}});
+      verdicts.push_back(
+          {model,
+           {Result::Verdict::undecided, refused.what(), refused.what(), {}, refused.remedy}});
     }
   }
   return verdicts;

@@ -38,6 +38,12 @@ struct JudgedHistory {
   // Why the final reads cannot show convergence, and after a semicolon what to do.
   std::string final_read_gap = {};
   bool may_have_settled_late = false;  // then they cannot show a violation either
+  std::string final_read_remedy = {};  // the end of `final_read_gap`; files do not store it
+
+  void set_final_read_gap(const std::string& cause, const std::string& remedy) {
+    final_read_gap = cause + "; " + remedy;
+    final_read_remedy = remedy;
+  }
 };
 
 // Whether the operations say everything: they are on registers that promise linearizability.

@@ -1,10 +1,20 @@
 #include "sim/check/judging/model_verdict.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/check/linearizable.hpp"
 
 namespace lockstep::sim::judging {
+
+Result order_search_gave_up(std::string text) {
+  const std::string remedy = "use fewer clients or operations, or more keys";
+  return {Result::Verdict::undecided,
+          std::move(text),
+          "the search for an order reached its limit; " + remedy,
+          {},
+          remedy};
+}
 
 ModelVerdict judge_linearizable_registers(std::span<const HistoryOperation> history,
                                           std::uint64_t steps) {
@@ -13,7 +23,7 @@ ModelVerdict judge_linearizable_registers(std::span<const HistoryOperation> hist
   if (found.verdict == Verdict::linearizable) {
     verdict.gap = find_gap(history, {.acknowledged = true}, accesses_for(DataType::registers));
   } else if (found.verdict == Verdict::undecided) {
-    verdict.result = {Result::Verdict::undecided, found.text, order_search_gave_up};
+    verdict.result = order_search_gave_up(found.text);
   } else {
     verdict.result = {Result::Verdict::violated, found.text, found.text};
     const auto stuck =

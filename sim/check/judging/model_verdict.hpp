@@ -16,15 +16,15 @@ using consistency::Result;
 
 struct ModelVerdict {
   std::string model;
-  Result result = {};  // if it is undecided, `reason` says why, and after a semicolon what to do
+  Result result = {};
   std::optional<EvidenceGap> gap = {};  // only if the result is valid
 
   [[nodiscard]] bool is_violated() const { return result.verdict == Result::Verdict::violated; }
   [[nodiscard]] bool is_undecided() const { return result.verdict == Result::Verdict::undecided; }
 };
 
-inline constexpr const char* order_search_gave_up =
-    "the search for an order reached its limit; use fewer clients or operations, or more keys";
+// The result of a search for a linearization that has reached its limit.
+[[nodiscard]] Result order_search_gave_up(std::string text);
 
 // REQUIRES: the verbs are get, put, delete, append and cas.
 [[nodiscard]] ModelVerdict judge_linearizable_registers(std::span<const HistoryOperation> history,

@@ -162,10 +162,8 @@ Result check_linearizable_object(const SequentialObject& object, consistency::Op
           options.describe(history[stuck]), result.placed, result.returned, result.state);
       return {Result::Verdict::violated, text, text, {stuck}};
     }
-    found = {
-        Result::Verdict::undecided,
-        fmt::format("not decided within {} steps; use fewer clients or operations", result.steps),
-        order_search_gave_up};
+    found = order_search_gave_up(
+        fmt::format("not decided within {} steps; use fewer clients or operations", result.steps));
   }
   return found;
 }

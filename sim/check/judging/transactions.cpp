@@ -26,7 +26,7 @@ std::vector<HistoryOperation::Part> parts_of(const HistoryOperation& one,
     if (one.is("get")) return {{false, one.key, one.found}};
     if (one.is("put")) return {{true, one.key, one.value}};
   }
-  throw HistoryRefused(named(one) + " is no transaction, get or put; choose another model");
+  throw HistoryRefused(named(one) + " is no transaction, get or put", "choose another model");
 }
 
 Body found_list(const HistoryOperation& one, const std::string& text) {
@@ -45,7 +45,7 @@ maelstrom::Rpc transaction_of(const HistoryOperation& one, consistency::DataType
   Body asked = Body::array(), done = Body::array();
   for (const HistoryOperation::Part& part : parts_of(one, type)) {
     if (part.writes && !part.value)
-      throw HistoryRefused(named(one) + " deletes a key; choose another model");
+      throw HistoryRefused(named(one) + " deletes a key", "choose another model");
     const char* const write = lists ? "append" : "w";
     asked.push_back(Body::array({part.writes ? write : "r", text_body(part.key),
                                  part.writes ? text_body(*part.value) : Body()}));
@@ -76,7 +76,7 @@ maelstrom::History transactions_of(consistency::Operations history, consistency:
     rpc.returned = rank(consistency::end_of(one));
     for (const Body& step : rpc.request["txn"]) {
       if (step[0] != "r" && !written.insert(step.dump()).second)
-        throw HistoryRefused(step.dump() + " occurs twice; write each value only once");
+        throw HistoryRefused(step.dump() + " occurs twice", "write each value only once");
     }
   }
   return transactions;
@@ -134,8 +134,9 @@ consistency::Result check_isolation_level(consistency::Operations history,
             std::vector<std::uint32_t>(found.involved.begin(), found.involved.end())};
   }
   if (found.notes.empty()) return {};
-  const std::string text = found.notes.front() + "; use fewer operations, or appends";
-  return {Conclusion::undecided, text, text};
+  const std::string remedy = "use fewer operations, or appends";
+  const std::string text = found.notes.front() + "; " + remedy;
+  return {Conclusion::undecided, text, text, {}, remedy};
 }
 
 }  // namespace lockstep::sim::judging

@@ -17,6 +17,7 @@
 #include "sim/hosted/author/json.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/declared_limits.hpp"
+#include "sim/hosted/failure_text.hpp"
 #include "sim/hosted/isolation/replay.hpp"
 #include "sim/hosted/isolation/static_variables.hpp"
 #include "sim/scenario/ignored_rules.hpp"
@@ -385,7 +386,7 @@ quorum::Committee committee_for(const sim::Scenario* scenario, std::uint32_t nod
 
 void fail(const std::string& what, const std::exception& error) {
   if (dynamic_cast<const std::bad_alloc*>(&error) != nullptr) throw std::bad_alloc();
-  throw hosted::MachineFailed(hosted::machine_failure, what + ": " + error.what());
+  throw hosted::failure_with_details(what, error.what());
 }
 
 hosted::Timer timer_of_payload(const hosted::Payload& payload) {

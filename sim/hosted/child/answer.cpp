@@ -11,6 +11,7 @@
 #include "sim/hosted/child/short_durations.hpp"
 #include "sim/hosted/child/signatures.hpp"
 #include "sim/hosted/declared_limits.hpp"
+#include "sim/hosted/failure_text.hpp"
 #include "sim/hosted/wire_size.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/suggest.hpp"
@@ -263,7 +264,7 @@ byzantine::Declaration read_declaration(const JsonTree& object,
 }  // namespace
 
 void bad_answer(const std::string& problem) {
-  throw hosted::MachineFailed(hosted::machine_failure, "gave an invalid answer: " + problem);
+  throw hosted::failure_with_details("gave an invalid answer", problem);
 }
 
 void allow_keys(const JsonTree& object, std::initializer_list<std::string_view> keys) {

@@ -119,8 +119,9 @@ JsonTree Client::ask(std::string command, const CallHandler& handle, const LineR
   if (const std::string error = text_at(answer, "error"); !error.empty()) {
     has_failed_ = true;
     const bool is_in_library = text_at(answer, "origin") == "library";
-    throw hosted::MachineFailed(is_in_library ? hosted::library_failure : hosted::machine_failure,
-                                error, text_at(answer, "details"));
+    const char* const rule = is_in_library ? hosted::library_failure : hosted::machine_failure;
+    throw hosted::MachineFailed(rule, error, text_at(answer, "details"), text_at(answer, "cause"),
+                                true);
   }
   return answer;
 }

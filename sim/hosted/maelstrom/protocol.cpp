@@ -17,6 +17,7 @@
 #include "sim/scenario/promised_models.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/world/ending.hpp"
+#include "sim/world/model_checks.hpp"
 #include "sim/world/run_remarks.hpp"
 #include "sim/world/verdict.hpp"
 
@@ -100,7 +101,7 @@ class TestSession final : public hosted::Session {
     }
     if (!testbed_.findings.doubts.empty())
       return checks.skipped(name, "the history gave too little to judge", "see the other reasons");
-    gap_ ? checks.skipped(name, gap_->reason(), gap_->remedy()) : checks.judged(name);
+    gap_ ? skip_check(name, *gap_, checks) : checks.judged(name);
   }
 
   void weigh_evidence() {

@@ -15,6 +15,7 @@
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/program_files.hpp"
 #include "sim/world/step/run_state.hpp"
+#include "sim/world/trace/stored_texts.hpp"
 
 namespace lockstep::sim::programs {
 namespace {
@@ -272,7 +273,7 @@ void Recorder::pass_on(TraceLine&& line) {
   if (const auto* drop = std::get_if<TracedDrop>(&line); drop && hidden_.erase(drop->message) > 0)
     return;
   if (auto* fault = std::get_if<TracedFault>(&line)) {
-    constexpr std::string_view usual = "crashed ";
+    constexpr std::string_view usual = crash_text_start;
     if (fault->kind == "crash" && fault->text.starts_with(usual))
       fault->text.replace(0, usual.size(), "power failure of ");
   }

@@ -143,7 +143,7 @@ ServiceChecker::Operations ServiceChecker::merged_with(const Operations& of_clie
   Operations merged = of_clients;
   // The others got their arguments when a client took them up.
   for (sim::HistoryOperation& one : merged) {
-    if (one.reason == "never sent") generate_arguments(service_, scenario_, one);
+    if (!one.was_sent()) generate_arguments(service_, scenario_, one);
   }
   judging::start_when_sent(merged, judging::pipeline_send_times(merged));
   judging::start_when_sent(merged, send_times_);
@@ -188,8 +188,8 @@ void ServiceChecker::add_sessions(judging::JudgedHistory& judged) const {
 
 void ServiceChecker::add_final_phase(const Operations& history,
                                      judging::JudgedHistory& judged) const {
-  const auto note_gap = [&](const std::string& gap) {
-    if (judged.final_read_gap.empty()) judged.final_read_gap = gap;
+  const auto note_gap = [&](const std::string& cause, const std::string& remedy) {
+    if (judged.final_read_gap.empty()) judged.set_final_read_gap(cause, remedy);
   };
   judged.settled = scenario_.final_reads;
   std::set<std::string> read;
@@ -198,21 +198,21 @@ void ServiceChecker::add_final_phase(const Operations& history,
     if (one.outcome == sim::HistoryOperation::Outcome::ok) {
       read.insert(one.key);
     } else if (one.reason != "redirect") {
-      note_gap(display_name(one.client) +
-               " did not complete its final read; make the nodes reply, or raise "
-               "workload.attempt_timeout");
+      note_gap(display_name(one.client) + " did not complete its final read",
+               "make the nodes reply, or raise workload.attempt_timeout");
     }
   }
   for (std::size_t place = 0; place < history.size(); ++place) {
     const sim::HistoryOperation& one = history[place];
-    if (service_.is_read(one.verb) || one.reason == "never sent") continue;
+    if (service_.is_read(one.verb) || !one.was_sent()) continue;
     if (one.returned > scenario_.final_phase.value() + scenario_.workload.timeout) {
-      judged.final_read_gap = "the clients were still writing in the final phase; lower the load";
+      judged.set_final_read_gap("the clients were still writing in the final phase",
+                                "lower the load");
       judged.may_have_settled_late = true;
     }
     if (!read.contains(one.key)) {
-      note_gap(
-          "a key was written, but not read in the end; keep a node running, and set workload.keys");
+      note_gap("a key was written, but not read in the end",
+               "keep a node running, and set workload.keys");
     }
     if (one.outcome != sim::HistoryOperation::Outcome::ok) continue;
     if (influence_->depends_on(one, down_)) judged.facts[place].may_be_lost = true;

@@ -8,6 +8,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/text/to_text.hpp"
+#include "sim/hosted/failure_text.hpp"
 #include "sim/hosted/service/client.hpp"
 #include "sim/world/byzantine/payload_fields.hpp"
 
@@ -74,10 +75,7 @@ class CustomClient final : public ServiceClient {
       for (const Effect& effect : effects)
         std::visit([&](const auto& one) { this->perform(one, out); }, effect);
     } catch (const MachineFailed& failed) {
-      throw MachineFailed(
-          failed.rule,
-          fmt::format("{} {} ({})", display_name(options_.self), failed.what(), to_text(event)),
-          failed.details);
+      throw specific_failure_of(display_name(options_.self), failed, to_text(event));
     }
   }
 

@@ -13,6 +13,7 @@
 #include "sim/base/canonical_json.hpp"
 #include "sim/base/json_tree.hpp"
 #include "sim/hosted/choices.hpp"
+#include "sim/hosted/failure_text.hpp"
 #include "sim/hosted/machine.hpp"
 #include "sim/hosted/service/operations.hpp"
 
@@ -39,10 +40,8 @@ class ModelCaller {
       require_same_results(state, request, all);
       return all;
     } catch (const MachineFailed& failed) {
-      throw MachineFailed(failed.rule,
-                          fmt::format("the model {} ({} in the state {})", failed.what(),
-                                      to_text(request), model_state_text(state)),
-                          failed.details);
+      throw specific_failure_of("the model", failed,
+                                to_text(request) + " in the state " + model_state_text(state));
     }
   }
 

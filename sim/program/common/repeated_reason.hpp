@@ -2,21 +2,23 @@
 #pragma once
 
 #include <algorithm>
-#include <cstddef>
 #include <string>
 #include <vector>
 
+#include "sim/world/check_list.hpp"
+
 namespace lockstep::sim {
 
-// Whether one of the lines is a warning with the cause and the remedy of `reason`, which is
-// "CAUSE; REMEDY" or "CAUSE, so EFFECT; REMEDY". Such a warning also names all checks concerned.
-inline bool is_repeated_by_warning(const std::string& reason,
+// Whether `reason` is about a check that no run judged, and one of the lines is the warning about
+// that check. Such a warning also names all checks concerned.
+inline bool is_repeated_by_warning(const std::string& reason, const CheckList& checks,
                                    const std::vector<std::string>& lines) {
-  const std::size_t remedy = reason.find("; ");
-  if (remedy == std::string::npos) return false;
-  const std::string cause = reason.substr(0, std::min(remedy, reason.find(", so ")));
-  return std::ranges::any_of(lines, [&](const std::string& line) {
-    return line.starts_with("warning: " + cause + ", so ") && line.ends_with(reason.substr(remedy));
+  return std::ranges::any_of(checks.entries(), [&](const auto& named) {
+    const CheckList::Entry& entry = named.second;
+    if (entry.judged > 0 || entry.waived || !reason.starts_with(entry.reason) ||
+        !reason.ends_with(entry.remedy))
+      return false;
+    return std::ranges::count(lines, checks.warning_about(named.first)) > 0;
   });
 }
 

@@ -27,6 +27,7 @@
 #include "sim/scenario/read_files.hpp"
 #include "sim/search/fuzz/anchor.hpp"
 #include "sim/search/fuzz/pretty.hpp"
+#include "sim/world/never_seen_text.hpp"
 #include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
@@ -106,12 +107,18 @@ bool lacks_expected_violation(const Scenario& scenario, const Outcome& outcome) 
 
 Json outcome_of(const Scenario& scenario, FabricKind fabric) {
   const Outcome outcome = execute(scenario, fabric, {});
+  Json unseen = Json::array();
+  for (const std::string& condition : scenario.expect.sometimes) {
+    if (std::ranges::count(outcome.witnesses, condition) == 0)
+      unseen.push_back(never_seen_text(condition));
+  }
   return {{"verdict", name_of(outcome.verdict)},
           {"gone", lacks_expected_violation(scenario, outcome) ? scenario.expect.violates : ""},
           {"violated", outcome.violations.empty() ? "" : outcome.violations.front().rule},
           {"digest", digest_text(outcome.digest)},
           {"steps", outcome.steps},
-          {"reasons", outcome.reasons}};
+          {"reasons", outcome.reasons},
+          {"unseen", unseen}};
 }
 
 std::filesystem::path unused_path(const Scenario& scenario, const std::filesystem::path& folder) {

@@ -3,6 +3,9 @@
 #include <limits>
 #include <variant>
 
+#include "core/base/machine.hpp"
+#include "sim/world/trace/stored_texts.hpp"
+
 namespace lockstep::sim::debugger {
 namespace {
 
@@ -50,7 +53,8 @@ bool TriggerWatch::matches(const TraceLine& line) {
     change.received = {wraps(step->text, type) ? type : step->name, {}};
   for (const TracedSend& send : step->sent) change.sent.push_back({send.name, {}});
   for (const std::string& effect : step->effects) {
-    if (effect.starts_with("send ") && wraps(effect, type)) change.sent.push_back({type, {}});
+    if (leading_name(effect) == Send<Nothing>::name && wraps(effect, type))
+      change.sent.push_back({type, {}});
   }
   return fires(change);
 }

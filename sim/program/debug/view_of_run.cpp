@@ -3,6 +3,7 @@
 #include <utility>
 #include <variant>
 
+#include "core/base/machine.hpp"
 #include "core/text/to_text.hpp"
 #include "sim/program/debug/trace_window.hpp"
 #include "sim/program/debug/trigger_watch.hpp"
@@ -11,6 +12,7 @@
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/world/edited_run.hpp"
 #include "sim/world/step/run_state.hpp"
+#include "sim/world/trace/stored_texts.hpp"
 
 namespace lockstep::sim::debugger {
 namespace {
@@ -66,8 +68,9 @@ Json node_actions(const std::string& node, bool up, bool paused) {
 bool ends_operation(const TraceLine& line) {
   const auto* step = std::get_if<TracedStep>(&line);
   return step != nullptr && is_client(step->node) &&
-         std::any_of(step->effects.begin(), step->effects.end(),
-                     [](const std::string& effect) { return effect.starts_with("answer "); });
+         std::any_of(step->effects.begin(), step->effects.end(), [](const std::string& effect) {
+           return leading_name(effect) == Answer<Nothing>::name;
+         });
 }
 
 class Breakpoint final : public RunObserver {
@@ -170,10 +173,12 @@ View view_of_run(Scenario scenario, FabricKind fabric, const Destination& destin
   for (std::size_t n = 0; n < breakpoint.node_states.size(); ++n)
     state["nodes"][n].update(breakpoint.node_states[n]);
   state["time"] = outcome.ended.ns();
-  state["warnings"] = Json::array();
-  for (const std::string& reason : outcome.reasons) {
-    const bool undecided = reason.starts_with("linearizability: ") && outcome.violations.empty();
-    if (undecided || reason.starts_with("edits[")) state["warnings"].push_back(reason);
+  state["warnings"] = outcome.skipped_edits;
+  if (const auto check = outcome.checks.entries().find("linearizability");
+      check != outcome.checks.entries().end() && outcome.violations.empty()) {
+    const auto& [rule, entry] = *check;
+    if (entry.gap == CheckList::Gap::undecided)
+      state["warnings"].push_back(not_checked_text({rule}, entry.reason, entry.remedy));
   }
   return {std::move(state), breakpoint.trace.diagram(scenario, outcome)};
 }

@@ -82,8 +82,7 @@ void add_moves(explore::Model& model, const explore::State& reached, Json& state
   for (std::size_t i = 0; i < moves.size(); ++i) {
     const Input& input = model.nodes.input(moves[i].input);
     std::string label = move_label(moves[i], input);
-    if (moves[i].outcome != nullptr && !moves[i].outcome->choices.empty())
-      label += lines[i].substr(lines[i].rfind(" and chose "));
+    if (moves[i].outcome != nullptr) label += explore::choices_suffix(moves[i].outcome->choices);
     Json offered = action(label, lines[i], true);
     if (input.event.empty()) {
       state["nodes"][input.node]["actions"].push_back(std::move(offered));

@@ -17,11 +17,13 @@ Json json_of(const RunEnd& end) {
   return {{"kind", static_cast<int>(end.kind)},
           {"rule", end.rule},
           {"text", end.text},
-          {"fingerprint", end.fingerprint}};
+          {"fingerprint", end.fingerprint},
+          {"assertion", end.assertion}};
 }
 RunEnd end_from(const Json& told) {
   return {static_cast<RunEnd::Kind>(told.at("kind").get<int>()), told.at("rule").get<std::string>(),
-          told.at("text").get<std::string>(), told.at("fingerprint").get<std::string>()};
+          told.at("text").get<std::string>(), told.at("fingerprint").get<std::string>(),
+          told.at("assertion").get<std::string>()};
 }
 
 HistoryOperation operation_from(const Json& told) {

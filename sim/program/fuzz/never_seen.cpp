@@ -87,7 +87,7 @@ NeverSeen::OfRun NeverSeen::of_run(const Scenario& scenario, const Outcome& outc
   }
   for (const auto* history : {&outcome.history, &outcome.node_history}) {
     for (const HistoryOperation& operation : *history) {
-      if (operation.reason != "never sent") ++attempts[operation.verb];
+      if (operation.was_sent()) ++attempts[operation.verb];
       if (operation.outcome == HistoryOperation::Outcome::ok) successes.insert(operation.verb);
     }
   }
@@ -200,8 +200,9 @@ void explain_undeclared_recovery(const ProtocolFormat& format, CheckList& checks
       !format.has_clients) {
     checks.waived("recovery", "the Byzantine declaration promises no progress");
   } else if (!format.definition->description().fuzzing.recovers_within) {
-    checks.skipped("recovery", no_liveness_promise,
-                   "set recovers_within in its fuzzer settings, or pass --ignore recovery");
+    checks.skipped("recovery", "the protocol promises no liveness",
+                   "set recovers_within in its fuzzer settings, or pass --ignore recovery",
+                   CheckList::Gap::no_liveness_promise);
   }
 }
 

@@ -51,8 +51,6 @@ class NeverSeen {
   std::map<std::string, std::uint64_t> attempts_;  // by kind of operation
 };
 
-inline constexpr const char* no_liveness_promise = "the protocol promises no liveness";
-
 // If no run judged `recovery` because a user's protocol promises none, the list then says so.
 void explain_undeclared_recovery(const ProtocolFormat& format, CheckList& checks);
 

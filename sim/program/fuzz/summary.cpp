@@ -7,7 +7,6 @@
 #include <filesystem>
 #include <sstream>
 
-#include "sim/check/judging/evidence.hpp"
 #include "sim/program/common/repeated_reason.hpp"
 #include "sim/program/fuzz/campaign_remarks.hpp"
 #include "sim/program/fuzz/corpus.hpp"
@@ -25,11 +24,9 @@
 
 namespace lockstep::sim {
 
-// Whether reads, or writes, were tried and none succeeded.
 static bool is_unanswered(const CheckList::Entry& entry) {
-  using Gap = judging::EvidenceGap;
-  return entry.remedy == Gap{Gap::Kind::no_read, Instant()}.remedy() ||
-         entry.remedy == Gap{Gap::Kind::no_write, Instant()}.remedy();
+  return entry.gap == CheckList::Gap::unanswered_reads ||
+         entry.gap == CheckList::Gap::unanswered_writes;
 }
 
 // Empty unless the campaign was to check a service against a model, and no run could. Nobody has to
@@ -59,7 +56,7 @@ static std::string checks_text(const CampaignPlan& plan, const CampaignResult& r
   // A protocol that promises no progress has made no mistake that deserves a warning.
   const auto recovery = shown.entries().find("recovery");
   if (result.strict || recovery == shown.entries().end() ||
-      recovery->second.reason != no_liveness_promise)
+      recovery->second.gap != CheckList::Gap::no_liveness_promise)
     return shown.text(verbose || has_few_runs(plan));
   shown.remove("recovery");
   return shown.text(verbose) + "not checked: liveness (the protocol promises none)\n";
@@ -209,7 +206,7 @@ std::string CampaignSummary::text(bool verbose) const {
   out += never_seen_text(plan, result);
   out += "judged: " + result.judged.text() + "\n" + checks_text(plan, result, verbose);
   const std::string why = why_undecided(plan, result);
-  if (!why.empty() && !is_repeated_by_warning(why, result.checks.warnings(false)))
+  if (!why.empty() && !is_repeated_by_warning(why, result.checks, result.checks.warnings(false)))
     out += why + "\n";
   return out + fmt::format("verdict: {}  seeds: {}..{}  undecided: {}  findings: {}{}\n",
                            campaign_verdict(plan, result), plan.first,

@@ -29,9 +29,12 @@ void with_members(T& value, auto& each) {
     auto& [seed, method, pace, parent, branch, traits, timeout] = value;
     each(seed, method, pace, parent, branch, traits, timeout);
   } else if constexpr (Is<T, CheckList::Entry>) {
-    auto& [judged, not_judged, reason, remedy, waived] = value;
-    each(judged, not_judged, reason, remedy, waived);
-  } else if constexpr (Is<T, RunEnd> || Is<T, Struck>) {
+    auto& [judged, not_judged, reason, remedy, waived, gap] = value;
+    each(judged, not_judged, reason, remedy, waived, gap);
+  } else if constexpr (Is<T, RunEnd>) {
+    auto& [kind, rule, text, fingerprint, assertion] = value;
+    each(kind, rule, text, fingerprint, assertion);
+  } else if constexpr (Is<T, Struck>) {
     auto& [first, second, third, fourth] = value;
     each(first, second, third, fourth);
   } else if constexpr (Is<T, NeverSeen::OfRun> || requires { value.second; }) {

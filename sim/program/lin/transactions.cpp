@@ -81,7 +81,7 @@ class ModelVerdicts {
     const consistency::Result& result = verdict.result;
     note_gap(model, verdict.gap);
     if (result.verdict == consistency::Result::Verdict::undecided)
-      doubt(model + ": " + result.text + (result.text.ends_with("limit") ? "; raise --steps" : ""));
+      doubt(model + ": " + result.text + (result.is_out_of_steps ? "; raise --steps" : ""));
     if (result.verdict != consistency::Result::Verdict::violated) return;
     if (findings_.violations.empty()) conflict_ = result.conflict;
     findings_.report(model, Instant(), result.text);

@@ -202,7 +202,8 @@ void print_verdict(const RunFlags& flags, const RunRecord& record, bool differs)
   const Outcome& outcome = *record.outcome;
   const bool simulated = flags.on == "simulator";
   for (const auto& reason : outcome.reasons) {
-    if (!is_repeated_by_warning(reason, outcome.reasons)) fmt::print("{}\n", reason);
+    if (!is_repeated_by_warning(reason, outcome.checks, outcome.reasons))
+      fmt::print("{}\n", reason);
   }
   if (!scenario.sweep.claims.empty()) fmt::print("{}\n", unchecked_sweep_note);
   if (!scenario.expect.violates.empty() && outcome.verdict == RunVerdict::pass) {

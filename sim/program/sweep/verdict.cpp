@@ -101,8 +101,10 @@ SweepVerdict sweep_verdict(const SweepWork& work, const std::string& runs,
   if (!tally.by_point.empty()) result.judged = total;
   if (!assertions.broken.empty() || tally.passed + tally.undecided < tally.runs) return result;
   if (result.judged) result.reason = gap_of_sweep(work, tally, total);
-  if (result.reason.empty() && work.scenario.expect.strict)
+  if (result.reason.empty() && work.scenario.expect.strict) {
     result.reason = checks.list.strict_objection();
+    result.is_strict_objection = !result.reason.empty();
+  }
   // In a sweep that judged something, an undecided run counts as a run that did not pass.
   const bool judged_nothing = !result.reason.empty() || tally.passed == 0;
   result.exit_code = judged_nothing        ? exit_undecided
@@ -129,6 +131,7 @@ Json SweepVerdict::json() const {
   members["checks"] = described_checks(checks.list, formats);
   members["check_warnings"] = checks.list.warnings();
   if (!reason.empty()) members["reason"] = reason;
+  if (is_strict_objection) members["strict_objection"] = true;
   members["warnings"] = texts_of(checks.of_runs, Severity::warning);
   for (const std::string& text : texts_of(checks.of_runs, Severity::note))
     members["notes"].push_back("note: " + text);

@@ -24,7 +24,8 @@ struct SweepVerdict {
   std::set<std::string> ignored = {};  // rules, at any point
   std::uint64_t runs = 0;
   SweepChecks checks = {};
-  RuleSources formats = {};  // of the points
+  RuleSources formats = {};          // of the points
+  bool is_strict_objection = false;  // the reason is a requirement of strict mode
 
   void print(bool quiet) const;
   [[nodiscard]] Json json() const;

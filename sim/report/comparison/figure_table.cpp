@@ -8,6 +8,7 @@
 #include <span>
 
 #include "core/text/parse_number.hpp"
+#include "sim/report/comparison/stored_marks.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -72,10 +73,12 @@ void drop_columns(FigureRows& rows, bool intervals) {
 }  // namespace
 
 std::string rounded_cell(const std::string& cell) {
-  if (const auto to = cell.find(" to "); to != cell.npos)
-    return rounded_cell(cell.substr(0, to)) + " to " + rounded_cell(cell.substr(to + 4));
-  if (const std::string bound = "at least "; cell.starts_with(bound))
-    return bound + rounded_cell(cell.substr(bound.size()));
+  if (const auto to = cell.find(interval_mark); to != cell.npos) {
+    return rounded_cell(cell.substr(0, to)).append(interval_mark) +
+           rounded_cell(cell.substr(to + interval_mark.size()));
+  }
+  if (cell.starts_with(lower_bound_mark))
+    return std::string(lower_bound_mark) + rounded_cell(cell.substr(lower_bound_mark.size()));
   const auto value = text::parse_number<double>(cell);
   if (!value || cell.find('.') == cell.npos) return cell;
   if (*value > 0.999 && *value < 1) return fmt::format("{:.7g}", *value);

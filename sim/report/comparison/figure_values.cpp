@@ -8,6 +8,7 @@
 
 #include "core/text/parse_number.hpp"
 #include "sim/report/comparison/figure_table.hpp"
+#include "sim/report/comparison/stored_marks.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -91,7 +92,7 @@ class PlotPoint {
     const bool is_partial = !value.empty() && count("n") < count("n_total");
     return fmt::format(
         "{}{}{}{}", !value.empty() && count("n_lower_bounds") > 0 ? lower_bound_mark.sign : "",
-        value.empty() ? "no value" : rounded_cell(value), is_partial ? partial_mark.sign : "",
+        value.empty() ? no_value_text : rounded_cell(value), is_partial ? partial_mark.sign : "",
         count("n_not_passed") > 0 ? not_passed_mark.sign : "");
   }
 

@@ -7,6 +7,7 @@
 
 #include "sim/base/file_extension.hpp"
 #include "sim/report/comparison/put.hpp"
+#include "sim/report/comparison/stored_marks.hpp"
 #include "sim/report/html_text.hpp"
 #include "sim/report/page.hpp"
 
@@ -145,13 +146,12 @@ std::string caption_of(const Overview::Figure& figure) {
         0, has_extension(figure.name, ".svg") ? figure.name.rfind('.') : std::string::npos);
   const std::string more = xml_text(figure.svg, "<dc:description>", "</dc:description>");
   return more.empty() ? title
-                      : fmt::format("{}. {}", title, more.substr(0, more.find(" Made by:")));
+                      : fmt::format("{}. {}", title, more.substr(0, more.find(plot_command_mark)));
 }
 
 bool looks_like_number(std::string_view text) {
-  if (text == "no value") return true;
-  if (constexpr std::string_view bound = "at least "; text.starts_with(bound))
-    text.remove_prefix(bound.size());
+  if (text == no_value_text) return true;
+  if (text.starts_with(lower_bound_mark)) text.remove_prefix(lower_bound_mark.size());
   return !text.empty() && text.find_first_not_of("0123456789.-+e tof") == std::string_view::npos &&
          text.find_first_of("0123456789") != std::string_view::npos;
 }

@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/report/comparison/stored_marks.hpp"
+
 namespace lockstep::sim {
 namespace {
 
@@ -63,7 +65,8 @@ std::string svg_axis_label(std::string_view svg, int axis) {
 }
 
 bool is_of_lockstep_plot(std::string_view svg) {
-  return svg_between(svg, "<dc:description>", "</dc:description>").find(" Made by: ") != svg.npos;
+  return svg_between(svg, "<dc:description>", "</dc:description>").find(plot_command_mark) !=
+         svg.npos;
 }
 
 }  // namespace

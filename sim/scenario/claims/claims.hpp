@@ -36,6 +36,7 @@ struct StateClaim {
   std::optional<Instant> from, until;  // none: the end of the run, whenever that is
   std::vector<NodesClaim> parts;
   std::string text;  // where it stands, and what it says
+  std::string path = {};
 };
 
 // Of the operations that a client asks for at that instant.
@@ -47,6 +48,7 @@ struct AnswerClaim {
   std::optional<bool> swaps;
   std::optional<Limit> takes;
   std::string text;
+  std::string path = {};
 };
 
 struct RunClaims {

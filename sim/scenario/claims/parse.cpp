@@ -84,7 +84,7 @@ std::optional<Instant> read_instant(const Value& value, Duration duration) {
 }
 
 StateClaim read_state(const Value& value, bool never, const ParseContext& context) {
-  StateClaim claim{never, Instant(), std::nullopt, {}, claim_text(value)};
+  StateClaim claim{never, Instant(), std::nullopt, {}, claim_text(value), value.path()};
   for (const auto& [key, member] : value.members()) {
     const bool begins = key == "at" || key == "from", ends = key == "at" || key == "until";
     if (begins) claim.from = read_instant(member, context.duration);
@@ -104,6 +104,7 @@ StateClaim read_state(const Value& value, bool never, const ParseContext& contex
 AnswerClaim read_answer(Reader reader, const Workload& load, const ParseContext& context) {
   AnswerClaim claim;
   claim.text = claim_text(reader.value());
+  claim.path = reader.value().path();
   const std::uint32_t client = read_client(reader.need("client"), context);
   claim.client = NodeId(client_base + client);
   claim.at = Instant() + reader.need("at").duration();

@@ -24,11 +24,8 @@ std::string distinguishing_suffix(const Input& input) {
   return " @" + digest_text(digest.value());
 }
 
-std::string choices_suffix(const hosted::Choices& choices) {
-  std::string text = choices.empty() ? "" : " and chose";
-  for (const std::uint32_t choice : choices) text += " " + std::to_string(choice);
-  return text;
-}
+// In a schedule's line, this stands between a step and its choices.
+constexpr const char* before_choices = " and chose";
 
 std::optional<Move> find_move(Model& model, const State& state, const std::vector<Move>& moves,
                               const std::string& line) {
@@ -36,7 +33,7 @@ std::optional<Move> find_move(Model& model, const State& state, const std::vecto
     const Input& input = model.nodes.input(move.input);
     std::string plain = line_of(input, move.kind);
     if (line.starts_with(plain + " @")) plain += distinguishing_suffix(input);
-    if (line != plain && !line.starts_with(plain + " and chose ")) continue;
+    if (line != plain && !line.starts_with(plain + before_choices)) continue;
     if (move.kind == Move::Kind::lose) return move;
     move.outcome = &model.nodes.step(state.nodes[input.node], move.input);
     for (; move.outcome != nullptr; move.outcome = move.outcome->alternative) {
@@ -47,6 +44,12 @@ std::optional<Move> find_move(Model& model, const State& state, const std::vecto
 }
 
 }  // namespace
+
+std::string choices_suffix(const hosted::Choices& choices) {
+  std::string text = choices.empty() ? "" : before_choices;
+  for (const std::uint32_t choice : choices) text += " " + std::to_string(choice);
+  return text;
+}
 
 std::string start_line(const hosted::Choices& choices) {
   return "the nodes started" + choices_suffix(choices);

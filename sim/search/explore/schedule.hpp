@@ -17,6 +17,9 @@ inline constexpr const char* cycle_repeats = "cycle repeats";
 [[nodiscard]] std::vector<std::string> schedule_of(const Model& model,
                                                    const std::vector<Move>& path);
 
+// The end of the line of a step in which a machine made these choices. Empty without any.
+[[nodiscard]] std::string choices_suffix(const hosted::Choices& choices);
+
 // The nodes start before the first move, so their choices are the first line of a schedule.
 [[nodiscard]] std::string start_line(const hosted::Choices& choices);
 // The script for the run that precedes the moves. Nothing if that is an ordinary run up to `from`.

@@ -5,7 +5,6 @@
 
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/definition.hpp"
-#include "sim/hosted/failure_text.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/rule_sameness.hpp"
 
@@ -27,20 +26,21 @@ bool is_hosted_check(std::string_view rule, const ProtocolFormat* format) {
          std::count(description.liveness.begin(), description.liveness.end(), rule) > 0;
 }
 
-std::string pattern_of_cause(std::string_view text) {
-  const std::string_view cause = hosted::cause_of_failure(text);
-  const auto exception = hosted::exception_in(cause);
-  return exception ? std::string(*exception) : shape_of(cause);
+std::string pattern_of_cause(const Violation& violation) {
+  if (violation.cause.empty()) return shape_of(violation.text);
+  return violation.is_cause_exact ? violation.cause : shape_of(violation.cause);
 }
 
-RunEnd violated_end(std::string rule, std::string text, const ProtocolFormat* format = nullptr) {
+RunEnd violated_end(const Violation& violation, const ProtocolFormat* format = nullptr) {
+  const std::string& rule = violation.rule;
   std::string fingerprint = rule;
   switch (is_hosted_check(rule, format) ? Sameness::by_rule : sameness_in_tables(format, rule)) {
     case Sameness::by_rule: break;
-    case Sameness::by_pattern: fingerprint += ": " + shape_of(text); break;
-    case Sameness::by_cause: fingerprint += ": " + pattern_of_cause(text); break;
+    case Sameness::by_pattern: fingerprint += ": " + shape_of(violation.text); break;
+    case Sameness::by_cause: fingerprint += ": " + pattern_of_cause(violation); break;
   }
-  return {RunEnd::Kind::violated, std::move(rule), std::move(text), std::move(fingerprint)};
+  return {RunEnd::Kind::violated, rule, violation.text, std::move(fingerprint),
+          violation.assertion};
 }
 
 }  // namespace
@@ -58,8 +58,8 @@ std::string_view name_of(RunEnd::Kind kind) {
   return "?";
 }
 
-// A failed check says "file:line: claim on event". The event is chance, but the line is not. Stored
-// fingerprints fix this form, and world_verdict_test.cpp holds the simulator to it.
+// A failed assertion says "file:line: claim", and its line is no chance. Lockstep's own violations
+// have that part as their `cause`. In other texts, stored fingerprints end it before " on ".
 std::string shape_of(std::string_view text) {
   const std::size_t on = text.find(" on ");
   const bool check = text.find(".cpp:") < on || text.find(".hpp:") < on;
@@ -89,8 +89,9 @@ std::string shape_of(std::string_view text) {
 RunEnd end_of(const Outcome& outcome, const ProtocolFormat* format) {
   if (outcome.verdict == RunVerdict::pass) return {};
   if (!outcome.violations.empty() && outcome.verdict == RunVerdict::violated)
-    return violated_end(outcome.violations.front().rule, outcome.violations.front().text, format);
-  RunEnd end = violated_end("claim", outcome.reasons.empty() ? "" : outcome.reasons.front());
+    return violated_end(outcome.violations.front(), format);
+  RunEnd end = violated_end(
+      {"claim", outcome.reasons.empty() ? "" : outcome.reasons.front(), nobody, outcome.ended});
   if (outcome.verdict == RunVerdict::undecided) end.kind = RunEnd::Kind::undecided;
   return end;
 }
@@ -98,7 +99,7 @@ RunEnd end_of(const Outcome& outcome, const ProtocolFormat* format) {
 std::vector<RunEnd> ends_of(const Outcome& outcome, const ProtocolFormat* format) {
   std::vector<RunEnd> ends;
   for (const Violation& violation : outcome.violations)
-    ends.push_back(violated_end(violation.rule, violation.text, format));
+    ends.push_back(violated_end(violation, format));
   if (ends.empty() && outcome.verdict != RunVerdict::pass) ends.push_back(end_of(outcome));
   return ends;
 }

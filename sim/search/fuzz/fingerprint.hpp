@@ -28,10 +28,12 @@ struct RunEnd {
   std::string rule;  // violated: the rule; died: "signal 11"
   std::string text;  // one sentence
   std::string fingerprint;
+  std::string assertion = {};  // as in Violation
   [[nodiscard]] bool finding() const { return kind != Kind::passed && kind != Kind::undecided; }
 };
 [[nodiscard]] std::string_view name_of(RunEnd::Kind kind);
 
+// The text without its numbers, nodes and quoted values, or the place of a failed assertion.
 [[nodiscard]] std::string shape_of(std::string_view text);
 // REQUIRES: the scenario expects no violation.
 [[nodiscard]] RunEnd end_of(const Outcome& outcome, const ProtocolFormat* format = nullptr);

@@ -65,16 +65,44 @@ TEST_CASE("the tables of rules say which violations are the same") {
     CHECK(fingerprint(servers, rule) == rule + std::string(": # has #"));
 }
 
+std::string fingerprint_of(const hosted::MachineFailed& failure) {
+  Outcome outcome = violated(failure.rule, "any words");
+  const hosted::MachineFailed typed = hosted::with_cause(failure);
+  outcome.violations[0].cause = typed.cause;
+  outcome.violations[0].is_cause_exact = typed.is_cause_exact;
+  return end_of(outcome).fingerprint;
+}
+
 TEST_CASE("the failures of a node are the same if they have the same cause") {
-  const auto fingerprint = [](const char* rule, const std::string& what) {
-    return end_of(violated(rule, hosted::failure_text("n3", what, 9, "timer tick"))).fingerprint;
+  const auto of_node = [](const hosted::MachineFailed& failed) {
+    return fingerprint_of(hosted::failure_of("n3", failed, "step 9: timer tick"));
   };
-  CHECK(fingerprint("machine failure", "raised KeyError at ring.py:45: 7") ==
+  CHECK(of_node(hosted::failure_with_details("threw 2: times", "at 7")) ==
+        "machine failure: # threw #: times");
+  CHECK(of_node({"machine failure", "other words", "", "line 45", true}) ==
+        "machine failure: line 45");
+  // These have only a message, as the step protocol allows.
+  CHECK(of_node({"machine failure", "raised KeyError at ring.py:45: 7"}) ==
         "machine failure: raised KeyError at ring.py:45");
-  CHECK(fingerprint("machine failure", "raised Full at ring.py:4") ==
+  CHECK(of_node({"machine failure", "raised Full at ring.py:4"}) ==
         "machine failure: raised Full at ring.py:4");
-  CHECK(fingerprint("library failure", "n3 panicked: log is short") ==
-        "library failure: # panicked");
+  CHECK(of_node({"library failure", "n3 panicked: log is short"}) == "library failure: # panicked");
+}
+
+TEST_CASE("the failures of a client keep the fingerprints that earlier versions stored") {
+  const auto of_client = [](const char* message) {
+    return fingerprint_of(
+        hosted::specific_failure_of("c2", {"machine failure", message}, "timer tick"));
+  };
+  CHECK(of_client("wrote a record") == "machine failure: # wrote a record (timer tick)");
+  CHECK(of_client("panicked: 7") == "machine failure: # panicked");
+}
+
+TEST_CASE("a failed assertion is identified by its cause, whatever its text") {
+  Outcome outcome = violated("internal check", "while n1 received a vote, a/log.cpp:12: it holds");
+  outcome.violations[0].cause = "a/log.cpp:12: it holds";
+  outcome.violations[0].text += " and more";
+  CHECK(end_of(outcome).fingerprint == "internal check: log.cpp:12: it holds");
 }
 
 TEST_CASE("an undecided run is no finding; what befalls a process is") {

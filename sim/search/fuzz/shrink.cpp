@@ -416,7 +416,10 @@ Json stripped(Json scenario, const RunEnd& end) {
   }
   if (is_of_claim(end.rule) && before.contains("may_violate"))
     expect["may_violate"] = before["may_violate"];
-  if (is_of_claim(end.rule)) expect.update(claim_told_of(before, end.rule, end.text));
+  if (is_of_claim(end.rule)) {
+    expect.update(end.assertion.empty() ? claim_told_of(before, end.rule, end.text)
+                                        : only_assertion(before, end.assertion));
+  }
   scenario.erase("expect");
   if (!expect.empty()) scenario["expect"] = expect;
   return scenario;

@@ -79,7 +79,7 @@ std::optional<Json> scripted(const Json& scenario, const std::vector<HistoryOper
   if (subject_of(scenario).has_load_in_config) return with_scripted_requests(scenario, history);
   Json script = Json::array();
   for (const HistoryOperation& operation : history) {
-    if (operation.reason == "never sent") continue;
+    if (!operation.was_sent()) continue;
     Json line = Json::object();
     line["at"] = to_text(operation.invoked);
     line["client"] = "c" + std::to_string(operation.client.value() - client_base);

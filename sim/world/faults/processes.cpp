@@ -8,6 +8,7 @@
 #include "sim/world/faults/killed.hpp"
 #include "sim/world/random_faults/stage.hpp"
 #include "sim/world/registry.hpp"
+#include "sim/world/trace/stored_texts.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -59,7 +60,7 @@ void crash_at_start(FaultInjector& faults, std::uint32_t node, std::uint32_t tim
     faults.saw("crashed_in_recovery");
     if (faults.random().below(2) == 0) {
       faults.simulation().skip_start(node);
-      faults.tell("crash", "crashed " + faults.names({{node}}) + " as it starts", {node});
+      faults.tell("crash", crash_text_start + faults.names({{node}}) + " as it starts", {node});
     } else {
       faults.simulation().start(node);
       crash(faults, {node});
@@ -138,7 +139,7 @@ EndpointSet crash(FaultInjector& faults, const EndpointSet& who, bool torn) {
   }
   if (hit.empty()) return hit;
   faults.saw("crashed");
-  faults.tell("crash", "crashed " + faults.names({hit}), hit);
+  faults.tell("crash", crash_text_start + faults.names({hit}), hit);
   return hit;
 }
 

@@ -206,7 +206,7 @@ class CheckedStep {
   }
 
   [[gnu::cold]] void fail(std::uint32_t endpoint, const auto& event, const char* reason) {
-    run_.abort(endpoint, reason + std::string(" on ") + to_text(event));
+    run_.abort_step(endpoint, reason, to_text(event));
   }
 
   [[gnu::noinline]] static void describe(TracedStep& step, const auto& event, const auto& out) {

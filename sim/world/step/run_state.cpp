@@ -80,6 +80,15 @@ void RunState::abort(std::uint32_t endpoint, std::string reason) {
   stopped = true;
 }
 
+void RunState::abort_step(std::uint32_t endpoint, const char* cause, const std::string& event) {
+  report({.rule = "internal check",
+          .text = cause + (" on " + event),
+          .node = id(endpoint),
+          .at = now,
+          .cause = cause});
+  stopped = true;
+}
+
 void RunState::lose(std::uint32_t endpoint, std::uint64_t message, Channels::LossReason reason) {
   channels.count_loss(reason);
   if (options.listener) options.listener(TracedDrop{now, id(endpoint), message});

@@ -64,6 +64,9 @@ struct RunState {
   void collect(std::vector<Violation>& found);
   // Ends the run with a violation of "internal check".
   [[gnu::cold]] void abort(std::uint32_t endpoint, std::string reason);
+  // The same after an assertion has failed in a step.
+  [[gnu::cold]] void abort_step(std::uint32_t endpoint, const char* cause,
+                                const std::string& event);
   void lose(std::uint32_t endpoint, std::uint64_t message, Channels::LossReason reason);
   [[gnu::cold]] void refuse_start(std::uint32_t node, const std::string& flaw);
 

@@ -234,9 +234,10 @@ class Program:
         folder = os.path.join(os.path.dirname(prefix.rstrip("/")), "") if library else self.folder
         own = [frame for frame in described.stack if frame.filename.startswith(prefix)]
         place = f" at {own[-1].filename[len(folder):]}:{own[-1].lineno}" if own else ""
-        message = f"raised {type(error).__name__}{place}" + (f": {error}" if str(error) else "")
+        cause = f"raised {type(error).__name__}{place}"  # stored fingerprints contain it
+        message = cause + (f": {error}" if str(error) else "")
         details = "".join(described.format()).rstrip() if described.stack or isinstance(error, SyntaxError) else ""
-        return {"error": message, "details": details} | ({"origin": "library"} if library else {})
+        return {"error": message, "cause": cause, "details": details} | ({"origin": "library"} if library else {})
 
     def failed_library(self, error: traceback.TracebackException) -> Library | None:
         """The library, if it has the innermost frame that belongs to the library or to its adapter."""

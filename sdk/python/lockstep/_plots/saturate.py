@@ -291,7 +291,7 @@ class Experiment:
         overloaded = self.key == "rate" and end is End.SATURATED
         best = runs[runs["point"] == (means.iloc[:-1] if overloaded else means).idxmax()]
         problems = [PROBLEMS[end]] if end in PROBLEMS else []
-        if sweep.manifest.get("reason", "").startswith("strict mode"):
+        if sweep.manifest.get("strict_objection"):
             problems.append(sweep.manifest["reason"])
         if undecided := int((runs["verdict"] != "pass").sum()):
             problems.append(f"{undecided} runs were undecided; see the column 'broke' of "

@@ -45,6 +45,7 @@ struct ClientContext {
   std::set<std::size_t> final_places = {};                 // in the history, of all rounds
   std::map<std::uint64_t, OperationTraffic> traffic = {};  // by the operation's id
   RepeatedElements repeated = {};
+  std::map<std::uint64_t, unsigned> unexplained_statuses = {};  // of ClientResult, by the same id
 };
 
 class Carrier {

@@ -102,7 +102,7 @@ class SequentialClient final : public Client {
          queue_.pop_front()) {
       HistoryOperation& operation = ended.emplace_back(std::move(queue_.front().operation));
       operation.outcome = HistoryOperation::Outcome::failed;
-      operation.reason = "never sent";
+      operation.reason = never_sent_reason;
     }
     if (queue_.empty()) return false;
     current_ = std::move(queue_.front().operation);
@@ -151,6 +151,8 @@ class SequentialClient final : public Client {
       return operation;
     }
     operation.reason = display_name(context_.servers[server_].node) + ": " + result.reason;
+    if (result.unexplained_status)
+      context_.unexplained_statuses[operation.id] = *result.unexplained_status;
     // The pause is never 0, or operations that fail at once would stop the clock.
     backoff_ = std::max(std::clamp(backoff_ * 2, workload_.backoff.low, workload_.backoff.high),
                         milliseconds(1));

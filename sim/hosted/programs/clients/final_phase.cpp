@@ -39,8 +39,7 @@ void FinalPhase::begin(const std::vector<HistoryOperation>& history) {
   stage_ = Stage::reading;
   std::set<std::string> keys;
   for (const HistoryOperation& operation : with_single_writes(history)) {
-    if (is_standard_write(operation.verb) && operation.reason != "never sent")
-      keys.insert(operation.key);
+    if (is_standard_write(operation.verb) && operation.was_sent()) keys.insert(operation.key);
   }
   if (client_.offers("get")) plan_reads({keys.begin(), keys.end()}, {});
 }

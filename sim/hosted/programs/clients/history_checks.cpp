@@ -333,7 +333,7 @@ class HistoryJudge {
     const std::string& reason = operations_[failure->last].reason;
     const char* const remedy =
         !template_lacks_absent() ? "raise config.recovery_timeout if the servers need longer"
-        : reason.find(": status 404 ") != std::string::npos
+        : context_.unexplained_statuses.at(operations_[failure->last].id) == 404
             ? "add \"absent\": 404 to config.client.http.get"
             : "correct 'value' in config.client.http.get, or describe this reply in 'absent'";
     doubt(rules, "a final read kept failing (" + reason + ")", remedy);
@@ -342,7 +342,7 @@ class HistoryJudge {
   // The server has answered the final read, but the client cannot interpret the answer.
   [[nodiscard]] bool template_lacks_absent() const {
     const auto& failure = final_.failure();
-    return failure && operations_[failure->last].reason.ends_with(missing_absent_hint);
+    return failure && context_.unexplained_statuses.contains(operations_[failure->last].id);
   }
 
   void list_final_reads() {

@@ -274,12 +274,17 @@ ClientResult HttpTemplate::interpret(const HttpReply& reply) const {
   if (matches_any(unknown, reply)) return ClientResult::unknown(described());
   if (matches_any(fail, reply)) return ClientResult::failed(described());
   if (matches_any(absent, reply) || matches_any(not_swapped, reply)) return {};
-  const char* const hint = value && absent.empty() ? missing_absent_hint : "";
+  const auto maybe_absent = [&](const std::string& reason) {
+    if (!value || !absent.empty()) return ClientResult::unknown(reason);
+    ClientResult result = ClientResult::unknown(reason + " (the template has no 'absent')");
+    result.unexplained_status = static_cast<unsigned>(reply.status);
+    return result;
+  };
   if (!matches_any(ok, reply))
-    return ClientResult::unknown(described() + (reply.status == 404 ? hint : ""));
+    return reply.status == 404 ? maybe_absent(described()) : ClientResult::unknown(described());
   if (!value) return {.swapped = true};
   auto found = value->find_in(reply);
-  if (!found) return ClientResult::unknown(described() + ", which lacks " + value->text + hint);
+  if (!found) return maybe_absent(described() + ", which lacks " + value->text);
   ClientResult result;
   result.value = *std::move(found);
   return result;

@@ -70,7 +70,7 @@ judging::JudgedHistory judged_history(const ClientContext& context, const Client
     judged.operations.push_back(std::move(one));
   }
   if (!history.endings.back().has_all_reads()) {
-    judged.final_read_gap = "the final reads are incomplete; see the other reasons";
+    judged.set_final_read_gap("the final reads are incomplete", "see the other reasons");
     judged.may_have_settled_late = true;
   }
   return judged;

@@ -1,6 +1,7 @@
 // How one operation has ended, as a client sees it.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -9,14 +10,13 @@
 
 namespace lockstep::sim::programs {
 
-// Ends the reason of a read that got status 404 from a template which does not say what that means.
-inline constexpr const char* missing_absent_hint = " (the template has no 'absent')";
-
 struct ClientResult {
   HistoryOperation::Outcome outcome = HistoryOperation::Outcome::ok;
   std::string reason = {};  // unless ok
   Json value = nullptr;     // null if absent, a list of elements, or a single value
   bool swapped = false;
+  // The status of a reply that may mean an absent key, if the read's template has no 'absent'.
+  std::optional<unsigned> unexplained_status = {};
 
   [[nodiscard]] bool is_ok() const { return outcome == HistoryOperation::Outcome::ok; }
   static ClientResult failed(std::string why) {

@@ -18,7 +18,7 @@ struct SuccessCount {
   void add(const HistoryOperation& operation, bool is_local) {
     ++all;
     if (is_local) ++local;
-    if (operation.reason == "never sent") return;
+    if (!operation.was_sent()) return;
     ++sent;
     if (operation.outcome == HistoryOperation::Outcome::ok)
       ++ok;

@@ -248,11 +248,10 @@ function showEdits() {
 }
 
 // A run without a violation has the verdict `violated` if it misses an expectation of its scenario.
-function outcomeText({verdict, violated, gone, reasons, digest, steps: total}) {
+function outcomeText({verdict, violated, gone, reasons, unseen, digest, steps: total}) {
   const result = gone ? `the expected violation of ${gone} is gone` : violated ? `violates ${violated}`
     : verdict === 'violated' ? 'no violation, but an expectation is not met' : verdict;
-  const reason = verdict === 'pass' || (violated && !gone) ? undefined
-    : reasons.find((one) => !gone || one.startsWith('never seen: '));
+  const reason = verdict === 'pass' || (violated && !gone) ? undefined : (gone ? unseen : reasons)[0];
   return `${result}, ${count(total)} steps, digest ${digest}.${reason ? ` ${reason}.` : ''}`;
 }
 

@@ -10,6 +10,7 @@
 
 #include "sim/base/stats/quantiles.hpp"
 #include "sim/world/trace/history_reader.hpp"
+#include "sim/world/trace/stored_texts.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -90,7 +91,8 @@ bool leads(const std::string& role) { return role == "leader" || role == "coordi
 
 // Orders to act are a load, and disturb nobody.
 bool disturbs(const json& fault) {
-  return fault.at("kind") != "skipped" && !fault.value("text", "").starts_with("act ");
+  if (fault.at("kind") == "tell") return leading_name(fault.value("text", "")) != "act";
+  return fault.at("kind") != "skipped";
 }
 
 std::vector<ComparedRun::Disturbance> read_disturbances(const fs::path& file,

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <string>
 
+#include "sim/report/comparison/stored_marks.hpp"
+
 namespace lockstep::sim {
 
 // Columns of runs.csv that list names. They stand before `digest`, because readers take every later
@@ -17,15 +19,13 @@ inline constexpr const char* checks_judged_column = "checks_judged";
 // Unlike infinity, it can be interpolated.
 inline constexpr double beyond_any_value = 1e290;
 
-inline constexpr const char* no_value_text = "no value";
-
 // For a cell such as "election safety; log matching".
 [[nodiscard]] inline bool cell_lists(const std::string& cell, const std::string& name) {
   return ("; " + cell + ";").find("; " + name + ";") != std::string::npos;
 }
 
 [[nodiscard]] inline std::string at_least(bool is_lower_bound, const std::string& value) {
-  return is_lower_bound ? "at least " + value : value;
+  return is_lower_bound ? std::string(lower_bound_mark) + value : value;
 }
 
 // "20" if all runs have a value, and otherwise "7 of 20".

@@ -83,7 +83,7 @@ std::string statistic_cell(const StatsRow& row, double value, double highest, in
 std::string interval_cell(const StatsRow& row, int digits) {
   if (row.summary.n == 0) return "";
   if (row.lower_bounds > 0) return at_least(true, shown_number(row.low, digits));
-  return fmt::format("{} to {}", shown_number(row.low, digits), shown_number(row.high, digits));
+  return shown_number(row.low, digits).append(interval_mark) + shown_number(row.high, digits);
 }
 
 void append_count(TextTable& cells, const char* name, const StatsTable& table,
