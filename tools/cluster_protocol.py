@@ -45,7 +45,7 @@ class Subject:
     def describe(self) -> typing.Any:
         done = subprocess.run([self.server, "--describe", self.scenario.absolute(), *self.settings],
                               stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", check=False)
-        if done.returncode == 64 and "--describe" in done.stderr:
+        if done.returncode == 64:  # only a program that lacks --describe reads these words as a command line
             raise Failed(f"{self.server} was built with an older Lockstep; build the project again")
         if done.returncode != 0:
             # The user has not written the scenario of a bare protocol, so a place in it would not help.

@@ -120,9 +120,7 @@ bool Lock::renew() {
     return true;
   } catch (const StoreError& error) {
     const std::lock_guard guard(mutex_);
-    const std::string_view said = error.what();
-    // What follows the semicolon advises the caller, and here that is nobody.
-    trouble_ = fmt::format("it could not be kept alive: {}", said.substr(0, said.find(';')));
+    trouble_ = fmt::format("it could not be kept alive: {}", error.cause);
     return false;
   }
 }

@@ -42,9 +42,10 @@ StoreError lack_of_result(bool unknown, kv::Reason reason, const Refusal& refusa
                        refusal.reason);
   }
   if (unknown)
-    return {Kind::unknown,
-            text + "; it may have taken effect, or may yet: read the key to find out"};
-  return {rejected ? Kind::refused : Kind::failed, text + "; nothing was changed"};
+    return StoreError::with_advice(
+        Kind::unknown, text, "it may have taken effect, or may yet: read the key to find out");
+  return StoreError::with_advice(rejected ? Kind::refused : Kind::failed, text,
+                                 "nothing was changed");
 }
 
 template <class Wanted>
@@ -53,9 +54,10 @@ Wanted result_as(kv::Result result) {
   if (const auto* const refused = std::get_if<kv::Refused>(&result))
     throw StoreError(Kind::refused, std::string(kv::advice_on(refused->why)), refused->why);
   if (std::holds_alternative<kv::FencedOut>(result))
-    throw StoreError(Kind::fenced_out,
-                     "the fencing token is no longer valid; acquire the lock again");
-  throw StoreError(Kind::unknown, "unexpected response from the leader; check its version");
+    throw StoreError::with_advice(Kind::fenced_out, "the fencing token is no longer valid",
+                                  "acquire the lock again");
+  throw StoreError::with_advice(Kind::unknown, "unexpected response from the leader",
+                                "check its version");
 }
 
 }  // namespace

@@ -19,10 +19,17 @@ struct StoreError : std::runtime_error {
     unknown,      // it may have taken effect, once, or may yet
   };
   StoreError(Kind of, const std::string& sentence, std::optional<kv::Why> said = {})
-      : std::runtime_error(sentence), kind(of), why(said) {}
+      : std::runtime_error(sentence), kind(of), why(said), cause(sentence) {}
+  // what() is the cause, a semicolon and the advice.
+  static StoreError with_advice(Kind of, const std::string& problem, const std::string& advice) {
+    StoreError error(of, problem + "; " + advice);
+    error.cause = problem;
+    return error;
+  }
 
   Kind kind;
   std::optional<kv::Why> why;  // where the store itself refused
+  std::string cause;           // what() without the client's advice to its caller
 };
 
 }  // namespace lockstep::node

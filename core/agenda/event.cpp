@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "core/agenda/mistakes.hpp"
 #include "core/agenda/occurrences.hpp"
 
 namespace lockstep::agenda {
@@ -16,13 +17,12 @@ std::string_view flaw_in_time(const Plan& plan, const Changed* own) {
   const Wall start = own != nullptr ? own->start : plan.start;
   const Seconds length = own != nullptr ? own->length : plan.length;
   if (!is_in_calendar(start.seconds)) return "an event starts in the years 1900 to 2199";
-  if (length < 0) return "an event does not end before it starts";
-  if (length > longest_event) return "an event lasts ten years at most";
-  if (plan.rule && length > longest_recurring) return "an event that recurs lasts a year at most";
+  if (length < 0) return mistakes::early_end;
+  if (length > longest_event) return mistakes::long_event;
+  if (plan.rule && length > longest_recurring) return mistakes::long_series;
   if (details.is_all_day && (start.time() != 0 || length == 0 || length % one_day != 0))
     return "an event of all day has whole days";
-  if (!details.room.empty() && (length == 0 || length > longest_booking))
-    return "a room is booked for more than no time, and for 31 days at most";
+  if (!details.room.empty() && (length == 0 || length > longest_booking)) return mistakes::booking;
   return {};
 }
 

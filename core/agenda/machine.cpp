@@ -4,6 +4,7 @@
 
 #include "core/agenda/booking.hpp"
 #include "core/agenda/meetings.hpp"
+#include "core/agenda/mistakes.hpp"
 #include "core/agenda/occurrences.hpp"
 #include "core/agenda/people.hpp"
 #include "core/agenda/removal.hpp"
@@ -15,9 +16,7 @@ namespace {
 std::optional<Refusal> refusal_of(const Command& command) {
   if (!command.quota && needs_extension(command.wish))
     return Refusal{Why::malformed, "that is no command of this version"};
-  if (!is_name(command.by))
-    return Refusal{Why::malformed,
-                   "a name is a small letter, then up to 39 of those, digits and ._-"};
+  if (!is_name(command.by)) return Refusal{Why::malformed, mistakes::name};
   if (!is_in_calendar(command.now))
     return Refusal{Why::malformed, "the clock of the coordinator is not in the years 1900 to 2199"};
   const auto is_good = [](const auto& wish) {

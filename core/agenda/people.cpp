@@ -6,6 +6,8 @@
 #include <set>
 #include <utility>
 
+#include "core/agenda/mistakes.hpp"
+
 namespace lockstep::agenda {
 namespace {
 
@@ -191,7 +193,7 @@ Outcome perform(Desk& desk, const SetRole& wish) {
   if (!any([](const Member& one) { return one.has_joined; }))
     team = Team{};
   else if (!any([](const Member& one) { return one.has_joined && one.leads; }))
-    return Refusal{Why::malformed, "a group with members keeps a leader; name another one first"};
+    return Refusal{Why::malformed, mistakes::last_leader};
   desk.put(team_key(wish.team), *team);
   return Done{};
 }

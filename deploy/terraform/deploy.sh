@@ -63,7 +63,7 @@ voters_in() { tr '{' '\n' | sed -n '/"role":"voter"/s/.*"id":\([0-9]*\).*/\1/p' 
 is_ready() {
   local said
   said=$(ask "$1/readyz?restart") || return 1
-  [[ $said == ready || (-n $outdated && $(grep -F '[-]' <<<"$said") == '[-] messages: no leader known') ]]
+  [[ $said == ready || (-n $outdated && $(grep -oE '^\[-\] \w+' <<<"$said") == '[-] messages') ]]
 }
 
 # Whether all are ready, just these vote, and one may fail. Founds the cluster when all answer and none knows one.

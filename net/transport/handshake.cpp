@@ -18,6 +18,7 @@ std::optional<Handshake> read_handshake(std::string_view payload) {
 
 namespace {
 
+// A refusal has no code, so this text is a fixed part of the protocol: released nodes send it.
 std::string versions_differ(std::uint64_t theirs, std::uint32_t ours) {
   return "it speaks version " + std::to_string(theirs) +
          " of the transport's protocol, this node version " + std::to_string(ours);

@@ -125,8 +125,8 @@ net::HttpResponse Api::set_faults(const Request& request) {
     const auto& time = json["disk_delay_ms"];
     if (!is_time(time)) return refused(400, "disk_delay_ms must be a number up to 60000");
     driver_.delay_disk(microseconds(static_cast<std::int64_t>(time.get<double>() * 1000)));
-    events_.add(driver_.raft().term(), "faults",
-                "the disk is slower: " + dumped({{"disk_delay_ms", time}}));
+    const Json fields{{"disk_delay_ms", time}};
+    events_.add(driver_.raft().term(), "faults", "the disk is slower: " + dumped(fields), fields);
     return well_done();
   }
   const auto peer = json.value("peer", Json());
@@ -146,7 +146,7 @@ net::HttpResponse Api::set_faults(const Request& request) {
         400, wrong + ": not a key of a fault, or a wrong value; see docs/reference/http_api.md");
   if (direction != "out") faults.set(known->id, net::Direction::in, *fault);
   if (direction != "in") faults.set(known->id, net::Direction::out, *fault);
-  events_.add(driver_.raft().term(), "faults", "links changed: " + dumped(json));
+  events_.add(driver_.raft().term(), "faults", "links changed: " + dumped(json), json);
   return well_done();
 }
 

@@ -127,8 +127,8 @@ class Api final : public Streams {
   // Streams.
   [[nodiscard]] bool watched() const override { return !streams_.empty(); }
   void send(const std::string& text) override;
-  void add_event(std::string kind, std::string text) override {
-    events_.add(driver_.raft().term(), std::move(kind), std::move(text));
+  void add_event(std::string kind, std::string text, Json fields) override {
+    events_.add(driver_.raft().term(), std::move(kind), std::move(text), std::move(fields));
   }
 
  private:

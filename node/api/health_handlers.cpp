@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "node/api/api.hpp"
+#include "node/config/readiness.hpp"
 #include "node/services/answers.hpp"
 
 namespace lockstep::node {
@@ -104,7 +105,7 @@ void Api::show_readiness(Exchange& exchange) {
                   answer = exchange.answer](const HealthMonitor::Health& health) {
     const std::string obstacle = obstacle_to_restart(health);
     if (obstacle.empty()) return answer({200, "text/plain", text, {}});
-    answer({503, "text/plain", fmt::format("[-] redundancy: {}\n", obstacle), {}});
+    answer({503, "text/plain", readiness_label(false, redundancy_check) + obstacle + "\n", {}});
   });
 }
 

@@ -10,6 +10,7 @@
 #include "node/api/api.hpp"
 #include "node/config/described_json.hpp"
 #include "node/config/json.hpp"
+#include "node/config/readiness.hpp"
 #include "node/services/messages/service.hpp"
 #include "node/system/version.hpp"
 
@@ -193,7 +194,7 @@ net::HttpResponse Api::ready(const Request& request) const {
   const std::string stall = driver_.disk_monitor().problem(net::now());
   const bool behind = is_left_behind();
   const auto line = [](bool good, const char* what, const char* yes, const char* no) {
-    return fmt::format("[{}] {}: {}\n", good ? '+' : '-', what, good ? yes : no);
+    return readiness_label(good, what) + (good ? yes : no) + "\n";
   };
   const auto* messages = services_.find<MessagesService>();
   const bool replicated =
@@ -215,7 +216,8 @@ net::HttpResponse Api::ready(const Request& request) const {
     if (routes)
       text += line(*routes, "groups", "known", "the leader of the shard map is not reached");
     if (!awaited.empty())
-      text += fmt::format("[-] replicas: not caught up with group {} yet\n", awaited);
+      text += readiness_label(false, "replicas") +
+              fmt::format("not caught up with group {} yet\n", awaited);
   }
   return {good ? 200U : 503U, "text/plain", std::move(text), {}};
 }

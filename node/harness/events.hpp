@@ -17,6 +17,7 @@ struct NodeEvent {
   std::string kind, text;
   std::uint64_t number = 0;  // its place among the events of that node, from 1
   std::uint64_t about = 0;   // id of the node it is about; 0: nobody
+  std::string reason = {};   // of "stepped_down": the name of a raft::StepDown
 };
 
 // An event, or a crash of its node.

@@ -16,6 +16,7 @@
 #include "net/storage/shared_log.hpp"
 #include "net/transport/transport.hpp"
 #include "node/config/config.hpp"
+#include "node/config/json.hpp"
 #include "node/services/contents.hpp"
 #include "node/services/reconfiguration_vote.hpp"
 #include "node/services/service_health.hpp"
@@ -30,7 +31,7 @@ class Streams {
   [[nodiscard]] virtual bool watched() const = 0;  // there is somebody
   virtual void send(const std::string& text) = 0;
   // Among those of GET /v1/events, whether or not somebody watches.
-  virtual void add_event(std::string kind, std::string text) = 0;
+  virtual void add_event(std::string kind, std::string text, Json fields) = 0;
 };
 
 // What a service's data counts for in the memory budget (node/store/memory_budget.hpp).

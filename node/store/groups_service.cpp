@@ -247,9 +247,10 @@ void GroupsService::persist(std::vector<groups::Record>&& records) {
 void GroupsService::notify(groups::Notice&& notice) {
   if (std::holds_alternative<raft::Committed>(notice.notice)) has_caught_up(notice.group);
   if (streams_ == nullptr || !std::holds_alternative<raft::BecameLeader>(notice.notice)) return;
-  streams_->add_event("leads_group",
-                      fmt::format("leads group {} in term {}", label_of(notice.group),
-                                  std::get<raft::BecameLeader>(notice.notice).term.value()));
+  const std::string group(label_of(notice.group));
+  const auto term = std::get<raft::BecameLeader>(notice.notice).term.value();
+  streams_->add_event("leads_group", fmt::format("leads group {} in term {}", group, term),
+                      {{"group", group}, {"term", term}});
 }
 
 }  // namespace lockstep::node

@@ -6,17 +6,19 @@
 #include <variant>
 
 #include "core/text/to_text.hpp"
-#include "node/config/json.hpp"
+#include "node/config/described_json.hpp"
 
 namespace lockstep::node {
 
 void Events::add(raft::Term term, const raft::Notice& notice) {
   if (std::holds_alternative<raft::Committed>(notice)) return;
-  add(term, std::string(alternative_name(notice)), lockstep::to_text(notice));
+  add(term, std::string(alternative_name(notice)), lockstep::to_text(notice),
+      std::visit([](const auto& one) { return described_json(one); }, notice));
 }
 
-void Events::add(raft::Term term, std::string kind, std::string text) {
-  lines_.push_back({next_++, wall_clock_text(), term.value(), std::move(kind), std::move(text)});
+void Events::add(raft::Term term, std::string kind, std::string text, Json fields) {
+  lines_.push_back({next_++, wall_clock_text(), term.value(), std::move(kind), std::move(text),
+                    std::move(fields)});
   if (lines_.size() > kept) lines_.pop_front();
   if (watcher_) watcher_(lines_.back());
 }
@@ -34,7 +36,8 @@ std::string event_json(const EventLine& line) {
                  {"time", line.time},
                  {"term", line.term},
                  {"kind", line.kind},
-                 {"text", line.text}});
+                 {"text", line.text},
+                 {"fields", line.fields}});
 }
 
 std::string wall_clock_text() {

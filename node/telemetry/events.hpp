@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/raft/notices.hpp"
+#include "node/config/json.hpp"
 
 namespace lockstep::node {
 
@@ -17,6 +18,7 @@ struct EventLine {
   std::uint64_t term = 0;
   std::string kind;  // "became_leader"
   std::string text;
+  Json fields;  // an object with the values that `text` shows, for programs
 };
 
 class Events {
@@ -26,7 +28,7 @@ class Events {
 
   // Commits are not kept: there are too many, and the status tells them.
   void add(raft::Term term, const raft::Notice& notice);
-  void add(raft::Term term, std::string kind, std::string text);
+  void add(raft::Term term, std::string kind, std::string text, Json fields = Json::object());
   void watch(Watcher watcher) { watcher_ = std::move(watcher); }
 
   // Those after that number, oldest first.

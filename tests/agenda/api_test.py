@@ -62,6 +62,14 @@ def check_events(site):
     site.admin.must("POST", "/rooms", {"name": "hall"})
     wish = {"name": "w", "title": "Secret", "start": "2030-03-25T09:00", "rule": "FREQ=WEEKLY;COUNT=3", "room": "hall",
             "people": ["Zoe"]}
+    for wrong, codes in (({"end": "2030-03-25T08:00"}, {"why": "malformed", "mistake": "bad_end"}),
+                         ({"end": "2032-03-25T09:00"}, {"why": "malformed", "mistake": "bad_length"}),
+                         ({"end": "2030-05-25T09:00"}, {"why": "malformed", "mistake": "bad_booking"}),
+                         ({"start": "1800-03-25T09:00"}, {"why": "malformed", "mistake": "bad_year"}),
+                         ({"zone": "Mars"}, {"why": "malformed", "mistake": "bad_zone", "about": "Mars"}),
+                         ({"room": "attic"}, {"why": "no_room", "about": "attic"})):
+        error = ana.ask("POST", "/events", wish | wrong).json()
+        check(error.pop("reason") and error == codes, f"a program can tell what is wrong with {wrong}", error)
     with WebSocket(site.place, "/notices/stream") as stream:
         stream.say({"token": zoe.authorization[7:]})
         check(stream.read() == {"number": 0, "missed": False, "notices": []}, "a stream begins with the present")

@@ -199,7 +199,10 @@ def check_killed_under_load(cluster):
     check(messages, "all logs are equal in the end", {n: lamport(cluster, n) for n in cluster.processes})
     check_order(messages or [], "after a leader was killed")
     check(lamport(cluster, leader)["violations"] == 0, "catching up is no violation", lamport(cluster, leader))
-    kinds = {event["kind"] for node in cluster.api for event in ask(cluster.api[node], "GET", "/v1/events").json()["events"]}
+    events = [event for node in cluster.api for event in ask(cluster.api[node], "GET", "/v1/events").json()["events"]]
+    kinds = {event["kind"] for event in events}
+    check(leader in [event["fields"]["leader"] for event in events if event["kind"] == "messages_leader_silent"],
+          "an event's fields name the leader that was killed", events)
     check({"messages_leader_silent", "messages_election", "messages_leader"} <= kinds, "the events tell of the change", kinds)
     there = {origin: stamp for stamp, origin, _ in messages or []}
     lost = [name for name in stamps if name not in there]

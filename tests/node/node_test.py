@@ -222,8 +222,9 @@ def check_pages(cluster):
     check(len(seen["members"]) == 3 and all(m["match"] for m in seen["members"]), "members", seen)
     log = ask(place, "GET", "/v1/log?from=1&limit=5").json()
     check(len(log["entries"]) == 5 and log["entries"][0]["index"] == 1, "the log", log)
-    kinds = [e["kind"] for e in ask(place, "GET", "/v1/events").json()["events"]]
-    check("became_leader" in kinds, "events", kinds)
+    events = ask(place, "GET", "/v1/events").json()["events"]
+    elected = [event for event in events if event["kind"] == "became_leader"]
+    check(elected and elected[-1]["fields"] == {"term": elected[-1]["term"]}, "events, with their fields", events)
     check(ask(place, "GET", "/readyz?verbose").body.startswith(b"[+] leader"), "readyz")
     metrics = ask(place, "GET", "/metrics").body.decode()
     for name in ("lockstep_raft_term", "lockstep_raft_proposals_committed_total", "lockstep_wal_fsync_seconds_bucket",

@@ -9,6 +9,7 @@
 #include "node/cmd/lockstepctl/cluster.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 #include "node/cmd/lockstepctl/words.hpp"
+#include "node/config/readiness.hpp"
 #include "node/config/value.hpp"
 
 namespace lockstep::ctl {
@@ -20,7 +21,8 @@ struct ReadyWords {
 
 // A member that is not ready itself is not waited for, because a restart may be its repair.
 bool lacks_only_redundancy(const Answer& answer) {
-  return answer.status == 503 && answer.body.starts_with("[-] redundancy");
+  return answer.status == 503 &&
+         answer.body.starts_with(node::readiness_label(false, node::redundancy_check));
 }
 
 // Those that are named and no others: a member is well although another one is down.

@@ -2,16 +2,32 @@
 
 #include <fmt/format.h>
 
+#include <utility>
+
+#include "core/agenda/mistakes.hpp"
 #include "node/services/agenda/times.hpp"
 
 namespace lockstep::agenda {
 
+static std::string_view mistake_of(const Refusal& refusal) {
+  constexpr std::pair<std::string_view, std::string_view> codes[] = {
+      {mistakes::name, "bad_name"},         {mistakes::early_end, "bad_end"},
+      {mistakes::long_event, "bad_length"}, {mistakes::long_series, "bad_length"},
+      {mistakes::booking, "bad_booking"},   {mistakes::last_leader, "bad_leaving"}};
+  for (const auto& [about, code] : codes) {
+    if (refusal.about == about) return code;
+  }
+  return {};
+}
+
 ApiError api_error_of(const Refusal& refusal) {
   const auto said = [&](unsigned status, const char* text) {
-    return ApiError(status, name_of(refusal.why), fmt::format(fmt::runtime(text), refusal.about));
+    ApiError error(status, name_of(refusal.why), fmt::format(fmt::runtime(text), refusal.about));
+    if (refusal.why != Why::too_many) error.about = refusal.about;
+    return error;
   };
   switch (refusal.why) {
-    case Why::malformed: return said(400, "{}");
+    case Why::malformed: return malformed(refusal.about, mistake_of(refusal));
     case Why::too_many: return said(422, "{}");
     case Why::no_person: return said(404, "there is no person '{}'; GET /users lists them");
     case Why::no_room: return said(404, "there is no room '{}'; GET /rooms lists them");

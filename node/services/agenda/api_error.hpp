@@ -15,12 +15,18 @@ struct ApiError : std::runtime_error {
   ApiError(unsigned http_status, std::string_view kind, const std::string& reason)
       : std::runtime_error(reason), status(http_status), why(kind) {}
   unsigned status;
-  std::string_view why;  // for programs; of static storage
-  std::string allow;     // the methods to name in a 405 response
+  std::string_view why;      // for programs; of static storage
+  std::string allow;         // the methods to name in a 405 response
+  std::string_view mistake;  // if not empty, narrows down `why`; of static storage
+  std::string about;         // if not empty, the name that the error is about
 };
 
-[[nodiscard]] inline ApiError malformed(const std::string& reason) {
-  return {400, "malformed", reason};
+[[nodiscard]] inline ApiError malformed(const std::string& reason, std::string_view mistake = {},
+                                        const std::string& about = {}) {
+  ApiError error(400, "malformed", reason);
+  error.mistake = mistake;
+  error.about = about;
+  return error;
 }
 [[nodiscard]] ApiError api_error_of(const Refusal& refusal);
 [[nodiscard]] ApiError unavailable();

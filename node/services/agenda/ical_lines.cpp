@@ -15,7 +15,8 @@ constexpr std::size_t deepest_component = 8, widest_line = 75, most_stray_lines 
 
 ApiError bad_line(std::size_t number, const std::string& what) {
   return malformed(
-      fmt::format("line {} {}; send an iCalendar file (RFC 5545) in UTF-8", number, what));
+      fmt::format("line {} {}; send an iCalendar file (RFC 5545) in UTF-8", number, what),
+      "bad_file");
 }
 
 // The name is empty if the line is not NAME:VALUE.

@@ -298,7 +298,8 @@ Plan UploadReader::read(const SeriesParts& parts) && {
   if (!recurs(plan_) && !plan_.changed.empty()) plan_.added = {plan_.start.day()};
   if (!recurs(plan_)) plan_.excluded.clear();
   if (plan_.lacks_series) plan_.wording.title = plan_.changed.front().wording.title;
-  if (const auto flaw = flaw_in(plan_); !flaw.empty()) throw malformed(std::string(flaw));
+  if (const auto flaw = flaw_in(plan_); !flaw.empty())
+    throw api_error_of({Why::malformed, std::string(flaw)});
   put_in(plan_, Zone(plan_.zone));
   return std::move(plan_);
 }

@@ -57,7 +57,7 @@ void Passwords::derive(std::string password, std::uint32_t cost, std::string sal
 
 void Passwords::hash(std::string password, Fail fail, std::function<void(std::string)> then) {
   if (password.size() < 8 || password.size() > 1024)
-    throw malformed("a password has 8 to 1024 bytes");
+    throw malformed("a password has 8 to 1024 bytes", "bad_password");
   derive(std::move(password), cost_, new_secret(), std::move(fail), std::move(then));
 }
 

@@ -152,9 +152,10 @@ const Route& route_of(RequestContext& context) {
 }
 
 net::HttpResponse response_to(const ApiError& trouble, bool is_dav) {
-  net::HttpResponse response{
-      trouble.status, "application/json",
-      node::dumped({{"why", trouble.why}, {"reason", trouble.what()}}) + "\n"};
+  node::Json body{{"why", trouble.why}, {"reason", trouble.what()}};
+  if (!trouble.mistake.empty()) body["mistake"] = trouble.mistake;
+  if (!trouble.about.empty()) body["about"] = trouble.about;
+  net::HttpResponse response{trouble.status, "application/json", node::dumped(body) + "\n"};
   if (trouble.status == 405) response.headers.emplace_back("Allow", trouble.allow);
   if (trouble.status == 401)
     response.headers.emplace_back("WWW-Authenticate",

@@ -140,7 +140,8 @@ Stated stated_in(std::string_view text, std::string_view what) {
   throw malformed(
       fmt::format("{} is {}; say a day of the years 1900 to 2199, as 2027-01-04, or a time, as "
                   "2027-01-04T09:30",
-                  what, cited(text)));
+                  what, cited(text)),
+      "bad_year");
 }
 
 Moment moment_of(const Zone& zone, Stated stated) {

@@ -147,7 +147,8 @@ std::shared_ptr<const Zone> Zones::find(const std::string& label) {
 Zone Zones::need(const std::string& label) {
   if (const auto zone = find(label)) return *zone;
   throw malformed("there is no time zone " + cited(label) +
-                  "; name one as Europe/Madrid, which the server has from its package tzdata");
+                      "; name one as Europe/Madrid, which the server has from its package tzdata",
+                  "bad_zone", label.substr(0, 80));
 }
 
 }  // namespace lockstep::agenda

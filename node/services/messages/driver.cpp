@@ -96,7 +96,8 @@ void MessagesDriver::log_obstacle() {
                    : "cannot lead the message log, because a write is overdue; check the disk");
   if (reporter_)
     reporter_("messages_stands_aside",
-              fmt::format("messages_stands_aside{{reason={}}}", name_of(obstacle)));
+              fmt::format("messages_stands_aside{{reason={}}}", name_of(obstacle)),
+              {{"reason", name_of(obstacle)}});
 }
 
 void MessagesDriver::log_loss() {
@@ -172,18 +173,19 @@ std::optional<Instant> MessagesDriver::shown_at(lamport::Stamp stamp) const {
 }
 
 void MessagesDriver::hear(const bully::Notice& notice) {
-  const auto report = [&](const char* kind, const std::string& fields) {
-    if (reporter_) reporter_(kind, fmt::format("{}{{{}}}", kind, fields));
+  const auto report = [&](const char* kind, const std::string& text, const Json& fields) {
+    if (reporter_) reporter_(kind, fmt::format("{}{{{}}}", kind, text), fields);
   };
   const auto report_leader = [&](NodeId leader) {
     report("messages_leader",
-           fmt::format("leader=n{} appointed={}", leader.value(), machine().is_appointed()));
+           fmt::format("leader=n{} appointed={}", leader.value(), machine().is_appointed()),
+           {{"leader", leader.value()}, {"appointed", machine().is_appointed()}});
   };
   std::visit(
       Overloaded{
           [&](const bully::ElectionStarted&) {
             ++counts_.elections;
-            report("messages_election", "");
+            report("messages_election", "", Json::object());
           },
           [&](const bully::BecameCoordinator&) {
             log_.info("became leader of the message log");
@@ -195,7 +197,8 @@ void MessagesDriver::hear(const bully::Notice& notice) {
           },
           [&](const bully::SuspectedCoordinator& e) {
             log_.warning("lost contact with the leader of the message log", {{"leader", e.id}});
-            report("messages_leader_silent", fmt::format("leader=n{}", e.id.value()));
+            report("messages_leader_silent", fmt::format("leader=n{}", e.id.value()),
+                   {{"leader", e.id.value()}});
           }},
       notice);
 }

@@ -16,6 +16,7 @@
 #include "core/lamport/lamport.hpp"
 #include "net/log/log.hpp"
 #include "node/config/config.hpp"
+#include "node/config/json.hpp"
 #include "node/services/driver.hpp"
 #include "node/services/messages/rate.hpp"
 #include "node/services/messages/recovery.hpp"
@@ -26,7 +27,7 @@ namespace lockstep::node {
 class MessagesDriver final : public ServiceDriver<lamport::Lamport> {
  public:
   using Watcher = std::function<void(lamport::Stamp)>;
-  using Reporter = std::function<void(std::string kind, std::string text)>;
+  using Reporter = std::function<void(std::string kind, std::string text, Json fields)>;
   struct Counts {                // since the start
     std::uint64_t sent = 0;      // messages to other members, forwarded ones among them
     std::uint64_t received = 0;  // messages of other members, durable here

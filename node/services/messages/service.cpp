@@ -54,8 +54,8 @@ std::string MessagesService::stream_text() {
 }
 
 void MessagesService::tell(Streams& streams) {
-  host_.report_to([&streams](std::string what, std::string text) {
-    streams.add_event(std::move(what), std::move(text));
+  host_.report_to([&streams](std::string what, std::string text, Json fields) {
+    streams.add_event(std::move(what), std::move(text), std::move(fields));
   });
   host_.watch([this, &streams](lamport::Stamp stamp) {
     if (!streams.watched() || streamed_ >= most_streamed) return;

@@ -37,14 +37,24 @@ function noteLeader(member, now) {
   if (leader === member.id) led.get(key).until = now;
 }
 
-// Who a follower's event names as leader.
-function leaderIn(event) {
-  const match = /leader\s*[=:]?\s*n?(\d+)|node (\d+) leads/.exec(event.text || '');
-  const id = match ? Number(match[1] || match[2]) : 0;
-  return id > 0 ? id : null;
+// A member of an earlier version sends no fields. Its texts are "kind{leader=n2 appointed=true}", or end in JSON.
+function fieldsOf({fields, text = ''}) {
+  if (fields) return fields;
+  const valueOf = (word) => (/^n?\d+$/.test(word) ? Number(word.replace('n', '')) : word === 'true' || (word !== 'false' && word));
+  try {
+    return JSON.parse(text.slice(text.indexOf('{')));
+  } catch {
+    return Object.fromEntries([...text.matchAll(/(\w+)=(\w+)/g)].map(([, name, word]) => [name, valueOf(word)]));
+  }
 }
 
-// Every reign that is known of: {term, leader, from, to (null: it lasts), end (in words)}, and terms that nobody won.
+// Who a follower's event names as leader.
+function leaderIn(event) {
+  const {leader} = fieldsOf(event);
+  return leader > 0 ? leader : null;
+}
+
+// Every reign that is known of: {term, leader, from, to (null: it lasts), end (in words), lasts (it is known to)}, and terms that nobody won.
 function reigns(now) {
   const found = new Map();     // "term leader" to a reign
   const stood = new Map();     // term to {at, ids}: who stood for election
@@ -94,8 +104,9 @@ function readEvents(member, reign, stood) {
   }
 }
 function endWords(event) {
-  if (/lost_quorum/.test(event.text)) return 'stepped down: lost touch with the majority';
-  return /higher_term/.test(event.text) ? 'stepped down: heard of a higher term' : 'stepped down';
+  const {reason} = fieldsOf(event);
+  if (reason === 'lost_quorum') return 'stepped down: lost touch with the majority';
+  return reason === 'higher_term' ? 'stepped down: heard of a higher term' : 'stepped down';
 }
 // Gives a reign whose end no event tells the end that the other facts leave.
 function finish(reign, next, now) {
@@ -103,7 +114,7 @@ function finish(reign, next, now) {
   const member = members.get(reign.leader);
   const answers = Boolean(member?.fresh(now));
   if (answers && member.status.role === 'leader' && member.status.term === reign.term) {
-    reign.end = next ? 'still says that it leads' : 'leads';
+    Object.assign(reign, {lasts: true, end: next ? 'still says that it leads' : 'leads'});
     return;
   }
   const last = led.get(reign.term + ' ' + reign.leader)?.until ?? next?.from ?? null;

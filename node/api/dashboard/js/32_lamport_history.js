@@ -13,10 +13,10 @@ function lamportSample(now) {
   };
 }
 
-const isAppointed = (event) => /appointed=true/.test(event.text);
+const isAppointed = (event) => fieldsOf(event).appointed;
 const asideWords = {no_majority: 'no majority answers', behind: 'it has not caught up', full_disk: 'its disk is full', slow_disk: 'its disk is slow'};
 const lamportEventWords = {
-  messages_stands_aside: (e) => `cannot lead the messages: ${asideWords[/reason=(\w+)/.exec(e.text)?.[1]] ?? plainWords(e.text)}`,
+  messages_stands_aside: (e) => `cannot lead the messages: ${asideWords[fieldsOf(e).reason] ?? plainWords(e.text)}`,
   messages_election: () => 'stands for leader of the messages',
   messages_leader: (e, m) => `${leaderIn(e) === m.id ? 'leads' : `follows node ${leaderIn(e)} in`} the messages${isAppointed(e) ? ', by appointment' : ''}`,
   messages_leader_silent: (e) => `hears nothing of node ${leaderIn(e)}, which led the messages`,
@@ -30,17 +30,17 @@ function lamportReigns(now) {
     const leader = leaderIn(event);
     const current = all.at(-1)?.to === null ? all.at(-1) : null;
     if (event.kind === 'messages_leader_silent') {
-      if (current?.leader === leader) Object.assign(current, {to: at, end: 'fell silent'});
+      if (current?.leader === leader) Object.assign(current, {to: at, lasts: false, end: 'fell silent'});
     } else if (current?.leader !== leader) {
-      if (current) Object.assign(current, {to: at, end: `followed by node ${leader}`});
-      all.push({term: null, key: `${leader} ${event.time}`, leader, from: at, to: null, end: 'leads'});
+      if (current) Object.assign(current, {to: at, lasts: false, end: `followed by node ${leader}`});
+      all.push({term: null, key: `${leader} ${event.time}`, leader, from: at, to: null, lasts: true, end: 'leads'});
     }
   }
   // A member's own word on the present counts for more than what one that is cut off has told.
   for (const reign of new Map(all.map((one) => [one.leader, one])).values()) {
     const facts = members.get(reign.leader)?.lamport;
-    if (facts?.fresh(now) && facts.status.role === 'coordinator') Object.assign(reign, {to: null, end: 'leads'});
-    else if (reign.to === null && !facts?.fresh(now)) Object.assign(reign, {to: Math.max(reign.from, facts?.at ?? 0), end: 'its node has not answered since'});
+    if (facts?.fresh(now) && facts.status.role === 'coordinator') Object.assign(reign, {to: null, lasts: true, end: 'leads'});
+    else if (reign.to === null && !facts?.fresh(now)) Object.assign(reign, {to: Math.max(reign.from, facts?.at ?? 0), lasts: false, end: 'its node has not answered since'});
   }
   return all;
 }

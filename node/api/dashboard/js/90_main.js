@@ -17,8 +17,8 @@ function drawHeadline(now) {
 function drawElections(now) {
   const all = [...reigns(now), ...lamportReigns(now)].sort((a, b) => a.from - b.from).slice(-30).reverse();
   list(byId('elections'), all, (r) => r.key ?? `${r.term} ${r.leader}`, () => make('tr', {}, make('td'), make('td'), make('td'), make('td')), (row, r) => {
-    const lasted = r.leader === null || (r.to === null && !r.end.endsWith('leads')) ? '' : span((r.to ?? now) - r.from);
-    const became = r.end.endsWith('leads') ? `${r.end}, for ${lasted}` : r.end + (lasted && ` (led ${lasted})`);
+    const lasted = r.leader === null || (r.to === null && !r.lasts) ? '' : span((r.to ?? now) - r.from);
+    const became = r.lasts ? `${r.end}, for ${lasted}` : r.end + (lasted && ` (led ${lasted})`);
     [r.term === null ? 'messages' : whole(r.term), r.leader === null ? 'nobody' : `node ${r.leader}`, clock(r.from), became].forEach((text, i) => say(row.children[i], text));
   });
 }
@@ -32,8 +32,8 @@ const eventWords = {
   became_pre_candidate: (e) => `heard no leader in term ${e.term}, starts a pre-vote`,
   became_follower: (e) => leaderIn(e) ? `follows node ${leaderIn(e)} in term ${e.term}` : `is a follower in term ${e.term}, knows no leader`,
   stepped_down: endWords,
-  transfer_began: (e) => e.text.replace(/.*to=n(\d+).*/, 'hands the store over to node $1'),
-  vote_cast: (e) => { const c = /candidate\s*[=:]?\s*n?(\d+)/.exec(e.text || ''); return c ? `voted for node ${c[1]} in term ${e.term}` : `voted in term ${e.term}`; },
+  transfer_began: (e) => `hands the store over to node ${fieldsOf(e).to}`,
+  vote_cast: (e) => `voted for node ${fieldsOf(e).candidate} in term ${e.term}`,
 };
 // "log_truncated{from=7}" becomes "log truncated: from 7". Other texts stay as they are.
 function plainWords(text) {
@@ -41,9 +41,8 @@ function plainWords(text) {
   return kind ? [kind, fields].filter(Boolean).join(': ').replace(/[_=]/g, ' ') : text;
 }
 function faultWords(event) {
-  const start = (event.text || '').indexOf('{');
-  let said;
-  try { said = JSON.parse(event.text.slice(start)); } catch { return event.text; }
+  const said = fieldsOf(event);
+  if (said.peer === undefined) return event.text;
   const way = said.direction === 'in' ? `from node ${said.peer}` : said.direction === 'out' ? `to node ${said.peer}` : `with node ${said.peer}`;
   if (said.cut) return `cut its link ${way}`;
   const rest = Object.entries(said).filter(([key]) => key !== 'peer' && key !== 'direction' && key !== 'cut');

@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "core/raft/notices.hpp"
 #include "node/harness/events.hpp"
 
 namespace lockstep::processes {
@@ -30,11 +31,10 @@ class Reader {
     if (event.kind == "log_truncated") seen_.witnesses.insert("entries_overwritten");
     if (event.kind == "stepped_down") {
       seen_.witnesses.insert("leader_stepped_down");
-      const auto because = [&](const char* reason) {
-        return event.text.find(reason) != std::string::npos;
-      };
-      if (because("transferred")) seen_.witnesses.insert("leadership_transferred");
-      if (because("stalled_disk")) seen_.witnesses.insert("leader_disk_stalled");
+      if (event.reason == name_of(raft::StepDown::transferred))
+        seen_.witnesses.insert("leadership_transferred");
+      if (event.reason == name_of(raft::StepDown::stalled_disk))
+        seen_.witnesses.insert("leader_disk_stalled");
     }
     if (happening.crash || event.kind == "stepped_down") role = "follower";
     if (event.kind.rfind("became_", 0) == 0) role = event.kind.substr(7);

@@ -50,7 +50,7 @@ TEST_CASE("two leaders at once are seen, a change within one millisecond is none
 TEST_CASE("why a leader stepped down is in its notice") {
   const auto because = [](const char* reason) {
     NodeEvent down = event(60, 0, 2, "stepped_down");
-    down.text = std::string("stepped_down{term=1 reason=") + reason + "}";
+    down.reason = reason;
     return seen(read_raft_elections({event(1, 0, 1, "became_leader"), down}, {}, 2));
   };
   CHECK(because("transferred") == "leader_stepped_down leadership_transferred");

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "core/raft/notices.hpp"
 #include "node/harness/json_parts.hpp"
 #include "node/harness/node_process.hpp"
 #include "node/harness/protocols/raft/elections.hpp"
@@ -58,8 +59,8 @@ const Names& RaftProtocol::rules() const {
 }
 
 const Names& RaftProtocol::unknowable() const {
-  static const Names names{"vote_refused", "pre_vote_refused", "append_rejected",
-                           "duplicate_suppressed", "records_lost", "snapshot_installed"};
+  static const Names names{"vote_refused",         "pre_vote_refused", "append_rejected",
+                           "duplicate_suppressed", "records_lost",     "snapshot_installed"};
   return names;
 }
 
@@ -91,6 +92,12 @@ NodeEvent RaftProtocol::read_event(const nlohmann::json& event) const {
   read.term = number_in(event, "term");
   read.kind = text_in(event, "kind");
   read.text = text_in(event, "text");
+  if (event.contains("fields")) {
+    read.reason = text_in(event["fields"], "reason");
+  } else if (const std::size_t value = read.text.rfind('='); read.kind == raft::SteppedDown::name) {
+    // An earlier version reports only "stepped_down{term=1 reason=transferred}".
+    read.reason = read.text.substr(value + 1, read.text.size() - value - 2);
+  }
   return read;
 }
 

@@ -7,13 +7,11 @@ const keep = (key, value) => localStorage.setItem(`${key}:${state.me.name}`, JSO
 const titleOf = (name) => (state.people.find((one) => one.name === name) ?? state.rooms.find((one) => one.name === name))?.title ?? name;
 const groupTitle = (name) => state.groups.find((one) => one.name === name)?.title ?? name;
 
-// The server calls them all malformed, and tells them apart in English.
-const mistakes = {bad_file: /send an iCalendar file/, bad_name: /^a name is/, bad_password: /^a password has/, bad_end: /end before it starts/, bad_zone: /^there is no time zone/,
-  bad_year: /^(start|end|UNTIL) is .* years 1900/, bad_length: /^an event .*lasts/, bad_booking: /^a room is booked/, bad_leaving: /keeps a leader/};
+// A server of an earlier version sends neither `mistake` nor `about`. Its own reason is then shown where they are needed.
 class Refusal extends Error {
-  constructor({why, reason}) {
-    const mistake = Object.keys(mistakes).find((key) => mistakes[key].test(reason));
-    super(t(`why_${why}` in words ? `why_${why}` : mistake ?? 'why_other', /'(.*?)'/.exec(reason)?.[1], reason));
+  constructor({why, reason, mistake, about}) {
+    const key = [`why_${why}`, mistake].find((one) => one in words && (about !== undefined || !words[one][0].includes('$1')));
+    super(t(key ?? 'why_other', about, reason));
     this.why = why;
   }
 }
