@@ -2,9 +2,11 @@
 // the leader of each round.
 #pragma once
 
+#include <array>
 #include <concepts>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/base/visit.hpp"
@@ -44,18 +46,30 @@ void write_signed(wire::Writer& writer, const T& value) {
   }
 }
 
+// Returns use(bytes) for the bytes that the value's signature covers. Few values need the heap.
 // The type's name comes first, so that a signed "prepare" is not also a valid "commit".
 template <Signed T>
+[[nodiscard]] auto with_signed_bytes(const T& value, const auto& use) {
+  static constexpr auto heading = [] {
+    constexpr std::string_view name = T::name;
+    std::array<std::uint8_t, name.size() + 1> line{};
+    for (std::size_t i = 0; i < name.size(); ++i) line[i] = static_cast<std::uint8_t>(name[i]);
+    line.back() = '\n';
+    return line;
+  }();
+  std::string overflow;
+  wire::Writer writer(overflow);
+  writer.put(heading);
+  T::fields(value, [&](std::string_view key, const auto& field) {
+    if (key != "signature") write_signed(writer, field);
+  });
+  return use(writer.take());
+}
+
+template <Signed T>
 [[nodiscard]] std::string signed_bytes(const T& value) {
-  std::string bytes(T::name);
-  bytes += '\n';
-  {
-    wire::Writer writer(bytes);
-    T::fields(value, [&](std::string_view key, const auto& field) {
-      if (key != "signature") write_signed(writer, field);
-    });
-  }
-  return bytes;
+  return quorum::with_signed_bytes(value,
+                                   [](std::string_view bytes) { return std::string(bytes); });
 }
 
 struct LeaderSchedule {
@@ -89,13 +103,16 @@ struct Committee {
   template <Signed T>
   [[nodiscard]] T sign(T value) const {
     value.signer = self();
-    value.signature = keys.sign(quorum::signed_bytes(value));
+    value.signature = quorum::with_signed_bytes(
+        value, [this](std::string_view bytes) { return keys.sign(bytes); });
     return value;
   }
   // Does not verify the signed structs within the value.
   template <Signed T>
   [[nodiscard]] bool verify(const T& value) const {
-    return keys.verify(value.signer, quorum::signed_bytes(value), value.signature);
+    return quorum::with_signed_bytes(value, [&](std::string_view bytes) {
+      return keys.verify(value.signer, bytes, value.signature);
+    });
   }
 
   friend bool operator==(const Committee&, const Committee&) = default;

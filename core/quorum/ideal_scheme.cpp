@@ -1,6 +1,9 @@
 #include "core/quorum/ideal_scheme.hpp"
 
+#include <array>
+#include <bit>
 #include <cstddef>
+#include <cstring>
 
 #include "core/base/digest.hpp"
 #include "core/base/random.hpp"
@@ -15,24 +18,26 @@ void put_word(std::uint64_t word, std::uint8_t* to) {
   for (std::size_t i = 0; i < 8; ++i) to[i] = static_cast<std::uint8_t>(word >> (8 * i));
 }
 
-SecretKey secret_behind(const PublicKey& key) {
-  SecretKey secret;
-  secret.bytes = key.bytes;
-  for (std::uint8_t& byte : secret.bytes) byte ^= veil;
-  return secret;
-}
-
-Signature sign(const SecretKey& secret, std::string_view bytes) {
+// The key is `key` with each byte XORed with `mask`. It is folded as Digest::bytes() would fold it.
+Signature keyed_mix(const std::array<std::uint8_t, 32>& key, std::uint8_t mask,
+                    std::string_view bytes) {
   Digest digest;
-  fold(digest, secret);
+  digest.word(key.size());
+  for (const std::uint64_t word : std::bit_cast<std::array<std::uint64_t, 4>>(key))
+    digest.word(word ^ (mask * std::uint64_t{0x0101010101010101}));
   digest.bytes(bytes);
   Signature signature;
   put_word(digest.value(), signature.bytes.data());
   return signature;
 }
 
+Signature sign(const SecretKey& secret, std::string_view bytes) {
+  return keyed_mix(secret.bytes, 0, bytes);
+}
+
 bool verify(const PublicKey& key, std::string_view bytes, const Signature& signature) {
-  return sign(secret_behind(key), bytes) == signature;
+  const Signature expected = keyed_mix(key.bytes, veil, bytes);
+  return std::memcmp(expected.bytes.data(), signature.bytes.data(), expected.bytes.size()) == 0;
 }
 
 }  // namespace

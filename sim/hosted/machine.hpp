@@ -4,6 +4,7 @@
 // Events and effects are those of core/base/machine.hpp, with JSON payloads and named timers.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <stdexcept>
@@ -92,6 +93,10 @@ class Machine {
 
   // Takes the place of step() for an event that the driver has answered itself.
   virtual void skip_step() {}
+
+  // The message that this effect of the latest step sends, as the protocol's own C++ type. Null if
+  // there is none.
+  [[nodiscard]] virtual const void* typed_message(std::size_t /*effect*/) const { return nullptr; }
 };
 
 }  // namespace lockstep::hosted

@@ -21,6 +21,33 @@ void Run::fail_step(NodeId node, const Event& event, const MachineFailed& failed
   failure = std::move(of_node);
 }
 
+static void remember_position(Run& run, const Payload& message, byzantine::Position position) {
+  auto& latest = run.located[++run.last_located % run.located.size()];
+  latest.first = message;
+  latest.second = std::move(position);
+}
+
+byzantine::Position Run::position_of(const Payload& message) {
+  const auto& locate = definition.description().byzantine->position;
+  if (!locate) return {};
+  for (std::size_t age = 0; age < located.size() && !failure; ++age) {
+    const auto& [known, position] = located[(last_located - age) % located.size()];
+    if (known == message) return position;
+  }
+  guarded([&] { remember_position(*this, message, locate(message)); });
+  return located[last_located % located.size()].second;
+}
+
+void Run::locate_sent(const Machine& machine, const Effects& effects) {
+  if (!typed_position->of_typed) return;
+  for (std::size_t i = 0; i < effects.size(); ++i) {
+    const auto* const send = std::get_if<Send<Payload>>(&effects[i]);
+    if (send == nullptr || send->message == located[last_located % located.size()].first) continue;
+    if (const void* const typed = machine.typed_message(i))
+      guarded([&] { remember_position(*this, send->message, typed_position->of_typed(typed)); });
+  }
+}
+
 void Run::add_remarks(sim::Remarks& remarks) const {
   // Only its text identifies a warning that the protocol's own program has worded.
   for (const std::string& text : definition.description().warnings)

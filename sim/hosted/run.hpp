@@ -51,6 +51,8 @@ struct Run {
     const bool is_used = service && (!service->is_optional || scenario.workload.clients > 0);
     if (is_used && in_world) service_checker.emplace(*service, scenario, run_options);
     if (changes_voters(definition.description())) removed_nodes.emplace();
+    if (const auto& declared = definition.description().byzantine; declared && in_world)
+      typed_position = declared->position.target<byzantine::TypedPosition>();
     if (in_world) shared_state.begin(definition, options, run_options);
   }
 
@@ -82,6 +84,10 @@ struct Run {
   // These are in run.cpp.
   // Sets `failure`, or throws unless the run is `in_world`.
   void fail_step(NodeId node, const Event& event, const MachineFailed& failed);
+  // REQUIRES: the protocol is Byzantine.
+  [[nodiscard]] byzantine::Position position_of(const Payload& message);
+  // Spares position_of() the reading of the messages that a step has just sent.
+  void locate_sent(const Machine& machine, const Effects& effects);
   // Adds the probable mistakes of the protocol's author that the run has revealed so far.
   void add_remarks(sim::Remarks& remarks) const;
   [[nodiscard]] std::vector<double> samples_of(const std::string& distribution);
@@ -99,6 +105,7 @@ struct Run {
   // The latest different messages. A broadcast repeats one, and each is located at least twice.
   std::array<std::pair<Payload, byzantine::Position>, 4> located;
   std::size_t last_located = 0;
+  const byzantine::TypedPosition* typed_position = nullptr;
 
   const std::optional<Service>& service = definition.description().service;
   std::optional<ServiceChecker> service_checker;

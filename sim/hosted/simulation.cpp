@@ -83,6 +83,7 @@ class SessionWatch : public sim::PlainWatch {
     note_role(node, machine.get().status().role);
     for (StepObserver* observer : run_.observers)
       observer->stepped(now, node, machine.get(), event, effects);
+    if (run_.typed_position != nullptr) run_.locate_sent(machine.get(), effects);
   }
   void crashed(Instant now, NodeId node, const MachineValue& machine) {
     run_.notices.crashed(node);
@@ -368,21 +369,7 @@ struct Simulated : WithServiceClients<Run> {
     static const Payload& erase(const Payload& payload) { return payload; }
     static const Payload& restore(const Payload& payload, const Payload&) { return payload; }
     static byzantine::Position position(const Simulated& protocol, const Payload& message) {
-      Run& state = *protocol.run;
-      const auto& locate = state.definition.description().byzantine->position;
-      if (!locate) return {};
-      auto& located = state.located;
-      for (std::size_t age = 0; age < located.size() && !state.failure; ++age) {
-        const auto& [known, position] = located[(state.last_located - age) % located.size()];
-        if (known == message) return position;
-      }
-      state.guarded([&] {
-        byzantine::Position found = locate(message);
-        auto& [known, position] = located[++state.last_located % located.size()];
-        known = message;
-        position = std::move(found);
-      });
-      return located[state.last_located % located.size()].second;
+      return protocol.run->position_of(message);
     }
   };
 

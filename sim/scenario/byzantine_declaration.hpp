@@ -58,6 +58,14 @@ enum class Timing : std::uint8_t {
   asynchronous            // every message arrives, after any delay
 };
 
+// What a C++ protocol has as Declaration::position. `of_typed` takes a hosted::Machine's
+// typed_message(), which saves reading the payload.
+struct TypedPosition {
+  std::function<Position(const Payload&)> of_payload;
+  std::function<Position(const void*)> of_typed;
+  Position operator()(const Payload& payload) const { return of_payload(payload); }
+};
+
 class AdversaryCode;  // sim/world/byzantine/adversary_code.hpp
 
 // An adversary that the protocol's author has written.

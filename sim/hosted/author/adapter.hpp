@@ -220,6 +220,12 @@ class Adapter final : public hosted::Machine {
 
   void skip_step() override { stepped = false; }
 
+  [[nodiscard]] const void* typed_message(std::size_t effect) const override {
+    if (effect >= effects.size()) return nullptr;
+    const auto* const send = std::get_if<Send<typename A::Message>>(&effects[effect]);
+    return send == nullptr ? nullptr : &send->message;
+  }
+
   [[nodiscard]] hosted::Status status() const override {
     return author::with_machine(machine, [](const auto& own) { return status_of(own); });
   }

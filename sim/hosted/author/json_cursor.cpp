@@ -21,6 +21,15 @@ bool JsonCursor::next_item() {
 
 void JsonCursor::string(Bytes& value) { value = plain_text(); }
 
+[[gnu::flatten]] void JsonCursor::hexadecimal(std::span<std::uint8_t> bytes) {
+  // A simulated signature has this many digits, so its end need not be searched.
+  constexpr std::size_t usual = 16;
+  if (rest_.size() > usual + 1 && rest_[0] == '"' && rest_[usual + 1] == '"' &&
+      decode_hex({rest_.data() + 1, usual}, bytes))
+    return rest_.remove_prefix(usual + 2);
+  if (!decode_hex(quoted(), bytes)) fail();
+}
+
 std::size_t JsonCursor::choice(const std::vector<std::string>& (*names)()) {
   const std::vector<std::string>& all = names();
   const auto found = std::find(all.begin(), all.end(), plain_text());

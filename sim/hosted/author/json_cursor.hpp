@@ -34,7 +34,7 @@ class JsonCursor {
     } else if constexpr (DescribedEnum<T>) {
       value = static_cast<T>(choice(enumerators<T>));
     } else if constexpr (Hexadecimal<T>) {
-      if (!decode_hex(quoted(), value.bytes)) fail();
+      hexadecimal(value.bytes);
     } else if constexpr (Text<T>) {
       string(value);
     } else if constexpr (is_a<T, std::optional>) {
@@ -115,6 +115,7 @@ class JsonCursor {
   bool next_item();
   void string(std::string& value);
   void string(Bytes& value);
+  void hexadecimal(std::span<std::uint8_t> bytes);
   std::size_t choice(const std::vector<std::string>& (*names)());
   std::int64_t signed_number(std::int64_t most);
   std::uint64_t number(std::uint64_t most);

@@ -201,13 +201,23 @@ class Protocol {
   byzantine::Declaration& byzantine(auto position, auto repair) {
     using Message = typename M::Alphabet::Message;
     const auto declaration = std::make_shared<byzantine::Declaration>();
-    declaration->position = [position](const hosted::Payload& payload) -> byzantine::Position {
+    const auto guarded = [position](const auto& message) -> byzantine::Position {
       try {
-        return position(author::value_of<Message>(payload));
+        return position(message());
       } catch (const std::exception& error) {
         author::fail("the position of a message threw an exception", error);
       }
     };
+    byzantine::TypedPosition typed;
+    typed.of_payload = [guarded](const hosted::Payload& payload) {
+      return guarded([&] { return author::value_of<Message>(payload); });
+    };
+    if constexpr (std::invocable<const decltype(position)&, const Message&>) {
+      typed.of_typed = [guarded](const void* message) {
+        return guarded([&]() -> const Message& { return *static_cast<const Message*>(message); });
+      };
+    }
+    declaration->position = std::move(typed);
     declaration->resign = byzantine::resigner<Message>(repair);
     declaration->prototypes = author::PrototypeWriter::prototypes_of<Message>();
     using Reply = typename M::Alphabet::Reply;

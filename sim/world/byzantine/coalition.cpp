@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <functional>
 
+#include "sim/world/byzantine/compact_json.hpp"
+
 namespace lockstep::byzantine {
 namespace {
 
@@ -19,6 +21,17 @@ void move_to_front(std::deque<T>& memory, const T& item) {
   }
   memory.push_front(item);
   if (memory.size() > sim::TraitorPolicy::remembered_messages) memory.pop_back();
+}
+
+// Only the last occurrence of a value decides its place.
+void keep_last(auto& wanted, const std::string& key, std::string_view value) {
+  const auto known = std::ranges::find_if(
+      wanted, [&](const auto& one) { return one.second == value && one.first == key; });
+  if (known == wanted.end()) {
+    wanted.emplace_back(key, value);
+  } else {
+    std::rotate(known, known + 1, wanted.end());
+  }
 }
 
 std::string last_key(const std::string& path) { return path.substr(path.rfind('.') + 1); }
@@ -66,7 +79,18 @@ void Coalition::hear_request(const Payload& request) {
   auto known = std::ranges::find_if(parsed_, [&](const auto& one) { return one.first == request; });
   if (known == parsed_.end()) {
     if (parsed_.size() == most_parsed_messages) parsed_.pop_back();
-    collect(request.type, body_of(request), parsed_.emplace_front(request, Wanted()).second);
+    Wanted& wanted = parsed_.emplace_front(request, Wanted()).second;
+    const auto is_field = [&](const auto& one) {
+      return is_plain_key(one.first) && one.first != request.type;
+    };
+    if (is_compact_json(request.body) && std::ranges::all_of(values_, is_field)) {
+      for (const auto& [name, memory] : values_) {
+        for (const std::string_view value : members_named(request.body, name))
+          keep_last(wanted, name, value);
+      }
+    } else {
+      collect(request.type, body_of(request), wanted);
+    }
     known = parsed_.begin();
   }
   for (const auto& [key, value] : known->second) move_to_front(values_.at(key), value);
@@ -79,10 +103,7 @@ void Coalition::hear_message(const Payload& message, bool is_reply) {
 
 void Coalition::collect(const std::string& key, const JsonTree& value, Wanted& wanted) const {
   for (const auto& [name, memory] : values_) {
-    if (name != key) continue;
-    std::pair found(key, value.dump());
-    std::erase(wanted, found);  // only its last occurrence decides its place
-    wanted.push_back(std::move(found));
+    if (name == key) keep_last(wanted, key, value.dump());
   }
   for (const JsonTree& item : value.items) collect(item.key, item, wanted);
 }

@@ -5,6 +5,8 @@
 #include <map>
 #include <set>
 #include <string>
+#include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 #include "sim/world/byzantine/prototypes.hpp"
@@ -46,9 +48,10 @@ class Knowledge {
 
   Prototypes prototypes_;
   std::deque<ParsedMessage> messages_;
-  std::map<std::string, const ParsedMessage*> by_text_;
-  std::map<std::string, const JsonTree*> statements_;  // by identity_of()
-  std::set<std::string> signatures_, known_scalars_;
+  // Nothing iterates over these four, so their order cannot affect a run.
+  std::unordered_map<std::string, const ParsedMessage*> by_text_;
+  std::unordered_map<std::string, const JsonTree*> statements_;  // by identity_of()
+  std::unordered_set<std::string> signatures_, known_scalars_;
   std::map<std::string, Values, std::less<>> scalars_, structures_;
 };
 

@@ -244,7 +244,7 @@ class MessageRouter {
     } else {
       for (const auto& out : run_.engine->alter(envelope, P::Byzantine::erase(message))) {
         const std::size_t first = run_.traced.sent.size();
-        const Message sent =
+        const Message& sent =
             out.kind == Kind::altered ? P::Byzantine::restore(out.message, message) : message;
         out.kind == Kind::omitted ? withhold("omitted") : post(out.sender, Message(sent));
         if (!run_.options.listener || out.kind == Kind::untouched) continue;
