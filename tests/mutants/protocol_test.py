@@ -134,6 +134,10 @@ class Cases(Project):
                          {"max(1, 2)": "survived", "max(0, 1)": "exception", "False": "survived", "pass": "hang"})
         self.assertEqual(result["checks"], [{"name": "useless", "caught": 0}])
 
+    def test_a_step_that_sends_without_end_is_a_hang(self) -> None:
+        self.write(with_start("left = 1", "while left: left -= 1; self.set_timer('wake', ms(1))") + USELESS)
+        self.assertIn("hang", [one["outcome"] for one in self.result("--changes=all")["changes"]])
+
     def test_a_function_that_a_check_uses_stays(self) -> None:
         self.write(NODE.replace("min(1, 2)", "limit()") + "def limit(): return min(1, 2)\n"
                    "@invariant\ndef of_itself(cluster): return limit() == 1\n")

@@ -25,6 +25,8 @@ FEWEST_CHANGES = 20
 # Lockstep adds these to every protocol. They test the code or the campaign, and no promise of the protocol.
 ADDED_CHECKS = {"shared state", "repeatability", "the tolerance of faults"}
 EXCEPTION_RULES = {"machine failure", "library failure", "internal check", "malformed reply", *ADDED_CHECKS}
+# An exception and an endless step violate the same rule. Their fingerprints, which are a stored format, differ.
+ENDLESS_STEP = re.compile(r"(?:machine|library) failure: (?:raised EndlessStep\b|[^:]*did not answer within )")
 OUTCOMES = ("caught", "survived", "exception", "hang", "undecided")
 
 
@@ -125,8 +127,7 @@ def outcome_of(summary: Summary, unchanged: Summary) -> tuple[str, str, str]:
     """One of OUTCOMES, the rule that was violated, and an explanation."""
     if summary["firsts"]:
         end, rule, text = (summary["firsts"][0][key] for key in ("end", "rule", "text"))
-        # An exception and an endless step violate the same rule, so only the advice tells them apart.
-        if end == "hung" or rule == "message storm" or rule in EXCEPTION_RULES and "an endless loop" in text:
+        if end == "hung" or rule == "message storm" or ENDLESS_STEP.match(summary["firsts"][0]["fingerprint"]):
             return "hang", rule, text
         return "caught" if end == "violated" and rule not in EXCEPTION_RULES else "exception", rule, text
     if summary["timed_out"] or summary["runs"] < unchanged["runs"]:

@@ -12,7 +12,12 @@ import types
 from importlib.machinery import SourceFileLoader
 from typing import Any
 
+from . import runtime
 from .origins import is_own_file
+
+
+class EndlessStep(RuntimeError):
+    """Its name in a fingerprint lets `lockstep mutants` count a step that sends without end as a hang."""
 
 
 def replace_sources(file: str) -> None:
@@ -32,6 +37,7 @@ def replace_sources(file: str) -> None:
             execute_file(loader, module)
 
     setattr(SourceFileLoader, "exec_module", execute)
+    runtime.too_many_effects = EndlessStep
 
 
 def record_lines(file: str) -> None:

@@ -11,6 +11,7 @@ if TYPE_CHECKING:
     from .interfaces import MachineHost
 
 _MAX_EFFECTS = 100_000  # messages and timer changes of one step
+too_many_effects: type[Exception] = RuntimeError  # stored fingerprints have this name; planting.py sets another
 # A snapshot or a recovery may have one of these for each item of the state, so only the timeout limits them.
 _UNLIMITED_EFFECTS = ('{"effect":"persist"', '{"effect":"notify"', '{"effect":"answer"')
 
@@ -40,8 +41,8 @@ class Runtime:
         if rest or multiple.bit_count() > 1:
             return
         if sum(not effect.startswith(_UNLIMITED_EFFECTS) for effect in self.effects) >= _MAX_EFFECTS:
-            raise RuntimeError(f"more than {_MAX_EFFECTS} messages and timer changes in one step; look for an "
-                               "endless loop")
+            raise too_many_effects(f"more than {_MAX_EFFECTS} messages and timer changes in one step; look for an "
+                                   "endless loop")
 
     def sending(self, to: int, message: object) -> str:
         if type(to) is not int or not 1 <= to <= len(self.session.nodes):
