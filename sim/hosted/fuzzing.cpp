@@ -7,18 +7,23 @@
 #include "sim/hosted/administration/generator.hpp"
 #include "sim/hosted/cluster_layout.hpp"
 #include "sim/hosted/declared_limits.hpp"
+#include "sim/hosted/fuzzed_requests.hpp"
 #include "sim/scenario/fault_limits.hpp"
 #include "sim/scenario/fault_spec.hpp"
 #include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/suggest.hpp"
 #include "sim/world/byzantine/declaration.hpp"
+#include "sim/world/random_faults/draft_sketch.hpp"
 #include "sim/world/random_faults/draw_adversary.hpp"
 
 namespace lockstep::hosted {
 namespace {
 
+using sim::DraftFault;
+using sim::FaultKey;
 using sim::FaultTraits;
+using sim::FaultType;
 using sim::Json;
 
 // In a list of faults, this is a power of traitors and no action of its own.
@@ -99,21 +104,18 @@ void draw_settings(sim::Sketch& sketch) {
   network["ordering"] = "fifo";
 }
 
-void remove_forbidden_faults(Json& scenario, const Description& description) {
-  if (!allows(description, "restart")) scenario.erase("down");
-  auto& faults = scenario["faults"].get_ref<Json::array_t&>();
-  for (const FaultTraits& action : sim::fault_table()) {
-    if (action.in_endings && !allows(description, action.key))
-      std::erase_if(faults, [&](const Json& fault) { return fault.contains(action.key); });
-  }
+void remove_forbidden_faults(sim::DraftSketch& sketch, const Description& description) {
+  if (!allows(description, "restart")) sketch.scenario.erase("down");
+  std::erase_if(sketch.faults, [&](const DraftFault& fault) {
+    return fault.type()->in_endings && !allows(description, fault.name());
+  });
 }
 
 // Half of the requests come just before a fault or another request, where they are most at risk.
-Duration draw_request_time(sim::Sketch& sketch, const Fuzzing& fuzzing) {
+Duration draw_request_time(sim::DraftSketch& sketch, const Fuzzing& fuzzing) {
   sim::Dice& dice = sketch.dice;
-  const auto& faults = sketch.scenario["faults"].get_ref<const Json::array_t&>();
-  if (!faults.empty() && dice.one_in(2)) {
-    const auto at = parse_duration(dice.pick(faults).value("at", ""));
+  if (!sketch.faults.empty() && dice.one_in(2)) {
+    const auto at = dice.pick(sketch.faults).time(FaultKey::at);
     const Duration before = dice.duration(fuzzing.latency / 100, fuzzing.latency * 2);
     if (at && *at > before) return *at - before;
   }
@@ -122,59 +124,63 @@ Duration draw_request_time(sim::Sketch& sketch, const Fuzzing& fuzzing) {
 }
 
 // Keeps the faults in the order of their times, for the reader.
-void add_fault(Json& scenario, Duration at, const Json& action) {
-  Json fault{{"at", to_text(at)}};
-  fault.update(action);
-  auto& faults = scenario["faults"].get_ref<Json::array_t&>();
-  const auto is_later = [&](const Json& other) {
-    return parse_duration(other.value("at", "")) > at;
+void add_fault(sim::DraftSketch& sketch, DraftFault fault) {
+  const auto is_later = [at = fault.start()](const DraftFault& other) {
+    return other.time(FaultKey::at) > at;
   };
-  faults.insert(std::find_if(faults.begin(), faults.end(), is_later), std::move(fault));
+  sketch.faults.insert(std::ranges::find_if(sketch.faults, is_later), std::move(fault));
 }
 
 // A brief crash while a request is being processed exposes state that should have been durable.
-void draw_crash_after(sim::Sketch& sketch, const Description& description, Duration request) {
+void draw_crash_after(sim::DraftSketch& sketch, const Description& description, Duration request) {
   sim::Dice& dice = sketch.dice;
   const Fuzzing& fuzzing = description.fuzzing;
   if (description.durable && dice.one_in(2) && allows(description, "slow_disk")) {
-    const std::string slow = to_text(fuzzing.latency * 8);
-    add_fault(sketch.scenario, request,
-              {{"slow_disk", {{"who", "all"}, {"latency", slow}}}, {"for", slow}});
+    const Duration latency = fuzzing.latency * 8;
+    DraftFault slow = DraftFault::at(request, FaultType::slow_disk,
+                                     sim::Parameters().who("all").latency(latency));
+    slow.set(FaultKey::length, latency);
+    add_fault(sketch, std::move(slow));
   }
   const Duration at = request + dice.duration(fuzzing.latency / 20, fuzzing.latency * 4);
-  Json crash{{"crash", sim::draw_nodes(dice, sketch.stage)}};
-  crash["for"] = dice.span(milliseconds(1), fuzzing.timescale);
-  add_fault(sketch.scenario, at, crash);
+  DraftFault crash =
+      DraftFault::at(at, FaultType::crash, sim::Parameters(sim::draw_nodes(dice, sketch.stage)));
+  crash.set(FaultKey::length, dice.duration(milliseconds(1), fuzzing.timescale));
+  add_fault(sketch, std::move(crash));
 }
 
-void draw_workload(sim::Sketch& sketch) {
+void draft_requests(sim::DraftSketch& sketch) {
   const Description& description = description_in(sketch);
-  remove_forbidden_faults(sketch.scenario, description);
+  remove_forbidden_faults(sketch, description);
   if (sketch.stage.clients > 0) {
     const Duration think = sketch.calm / sketch.dice.between(4, 32);
     draw_clients(sketch, std::max(think, sketch.stage.beat / 8));
   }
   draw_administration(sketch, Duration(0), sketch.calm);
   end_administration(sketch);
-  const std::vector<PayloadType> types = generated_requests(*sketch.stage.format);
+  const std::vector<const PayloadType*> types = fuzzed_requests(description);
   if (types.empty()) return;
   sim::Dice& dice = sketch.dice;
   const std::uint32_t count = dice.between(1, dice.pick({3U, 20U}));
   const bool crashes = !sketch.still && allows(description, "crash") &&
                        allows(description, "restart") && dice.one_in(2);
   for (std::uint32_t serial = 1; serial <= count; ++serial) {
-    const PayloadType& type = dice.pick(types);
-    Json request = Json::object();
+    const PayloadType& type = *dice.pick(types);
     const Duration at = draw_request_time(sketch, description.fuzzing);
     if (crashes && dice.one_in(2)) draw_crash_after(sketch, description, at);
     Json who = dice.one_in(2) ? sim::draw_node(dice, sketch.stage)
                               : Json(sim::node_name(dice.between(1, sketch.stage.nodes)));
-    request[type.name]["who"] = fit_receiver(sketch, type.name, std::move(who));
+    sim::Parameters arguments;
+    arguments.who(sim::TargetList(fit_receiver(sketch, type.name, std::move(who))));
     for (const Field& field : type.fields)
-      request[type.name][field.name] = draw_argument(sketch, field, serial);
-    add_fault(sketch.scenario, at, request);
+      arguments.with(field.name, draw_argument(sketch, field, serial));
+    DraftFault request = DraftFault::at(at);
+    request.set_action(type.name, std::move(arguments));
+    add_fault(sketch, std::move(request));
   }
 }
+
+void draw_workload(sim::Sketch& sketch) { sim::through_draft(sketch, draft_requests); }
 
 bool goes_on(const sim::Scenario& scenario, std::size_t lost) {
   const bool needs_majority = definition_of(scenario)->description().fuzzing.needs_majority;
@@ -312,13 +318,20 @@ Json draw_argument(sim::Sketch& sketch, const Field& field, std::uint32_t serial
   return Json::parse(field.otherwise);
 }
 
+std::vector<const PayloadType*> fuzzed_requests(const Description& description) {
+  std::vector<const PayloadType*> types;
+  for (const PayloadType& type : description.requests) {
+    if (argument_without_values(type) == nullptr &&
+        !(description.service && description.service->sent_by_clients(type.name)))
+      types.push_back(&type);
+  }
+  return types;
+}
+
 std::vector<PayloadType> generated_requests(const sim::ProtocolFormat& format) {
-  const Description& description = format.definition->description();
-  std::vector<PayloadType> types = description.requests;
-  std::erase_if(types, [&](const PayloadType& type) {
-    return argument_without_values(type) != nullptr ||
-           (description.service && description.service->sent_by_clients(type.name));
-  });
+  std::vector<PayloadType> types;
+  for (const PayloadType* type : fuzzed_requests(format.definition->description()))
+    types.push_back(*type);
   return types;
 }
 
@@ -390,6 +403,7 @@ sim::Attacks attacks_of(const Description& description) {
   }
   attacks.draw_settings = draw_settings;
   attacks.draw_workload = draw_workload;
+  sim::typed_workload = {draw_workload, draft_requests};
   attacks.goes_on = goes_on;
   attacks.owes = owes;
   return attacks;

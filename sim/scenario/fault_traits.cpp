@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/scenario/fault_type.hpp"
+
 namespace lockstep::sim {
 namespace fault_rows {
 
@@ -189,7 +191,41 @@ constexpr FaultTraits all[] = {
     {.key = "vitals", .family = Family::order},
     {.key = "change_members", .family = Family::order}};
 
+// A key that the table lacks does not compile.
+constexpr FaultType named(std::string_view key) {
+  std::size_t index = 0;
+  while (all[index].key != key) ++index;
+  return FaultType(all[index]);
+}
+
 }  // namespace fault_rows
+
+constinit const FaultType FaultType::request{fault_rows::request};
+constinit const FaultType FaultType::partition = fault_rows::named("partition");
+constinit const FaultType FaultType::cut = fault_rows::named("cut");
+constinit const FaultType FaultType::isolate = fault_rows::named("isolate");
+constinit const FaultType FaultType::swizzle = fault_rows::named("swizzle");
+constinit const FaultType FaultType::clog = fault_rows::named("clog");
+constinit const FaultType FaultType::lose = fault_rows::named("lose");
+constinit const FaultType FaultType::duplicate = fault_rows::named("duplicate");
+constinit const FaultType FaultType::reorder = fault_rows::named("reorder");
+constinit const FaultType FaultType::delay = fault_rows::named("delay");
+constinit const FaultType FaultType::slow_link = fault_rows::named("slow_link");
+constinit const FaultType FaultType::throttle = fault_rows::named("throttle");
+constinit const FaultType FaultType::pause = fault_rows::named("pause");
+constinit const FaultType FaultType::clock = fault_rows::named("clock");
+constinit const FaultType FaultType::heal = fault_rows::named("heal");
+constinit const FaultType FaultType::resume = fault_rows::named("resume");
+constinit const FaultType FaultType::restart = fault_rows::named("restart");
+constinit const FaultType FaultType::kill = fault_rows::named("kill");
+constinit const FaultType FaultType::crash = fault_rows::named("crash");
+constinit const FaultType FaultType::torn = fault_rows::named("torn");
+constinit const FaultType FaultType::slow_disk = fault_rows::named("slow_disk");
+constinit const FaultType FaultType::stall_disk = fault_rows::named("stall_disk");
+constinit const FaultType FaultType::full_disk = fault_rows::named("full_disk");
+constinit const FaultType FaultType::fail_sync = fault_rows::named("fail_sync");
+constinit const FaultType FaultType::traitor = fault_rows::named("traitor");
+constinit const FaultType FaultType::twins = fault_rows::named("twins");
 
 bool FaultTraits::causes(std::string_view condition) const {
   return !condition.empty() && (sign == condition || std::ranges::count(leads_to, condition) > 0);
@@ -198,8 +234,11 @@ bool FaultTraits::causes(std::string_view condition) const {
 std::span<const FaultTraits> fault_table() { return fault_rows::all; }
 
 const FaultTraits& fault_traits(std::string_view key) {
-  const auto* const row = std::ranges::find(fault_rows::all, key, &FaultTraits::key);
-  return row == std::end(fault_rows::all) ? fault_rows::request : *row;
+  for (const FaultTraits& row : fault_rows::all) {
+    // Most keys differ in their length or first letter, which saves the call of memcmp().
+    if (row.key.size() == key.size() && row.key[0] == key[0] && row.key == key) return row;
+  }
+  return fault_rows::request;
 }
 
 std::vector<std::string> default_faults(FaultTraits::Subjects subject) {

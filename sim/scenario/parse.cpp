@@ -6,7 +6,6 @@
 #include <set>
 
 #include "sim/scenario/capacities.hpp"
-#include "sim/scenario/capacities.hpp"
 #include "sim/scenario/claims/parse.hpp"
 #include "sim/scenario/client_words.hpp"
 #include "sim/scenario/edits.hpp"
@@ -21,6 +20,7 @@
 #include "sim/scenario/parser_tables.hpp"
 #include "sim/scenario/processors.hpp"
 #include "sim/scenario/program_files.hpp"
+#include "sim/scenario/read_draft.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/scenario/shared_values.hpp"
@@ -103,8 +103,9 @@ void read_protocol_parts(Reader& top, const ProtocolFormat& format, Scenario& sc
     format.judge_parts(config.value(), setup.value(), scenario.nodes);
 }
 
-// `indent` is that of Scenario::resolved.
-Scenario read_resolved(const ParserTables& tables, const Value& whole, int indent) {
+// `indent` is that of Scenario::resolved. `drafts` take the place of the written faults.
+Scenario read_resolved(const ParserTables& tables, const Value& whole, int indent,
+                       std::span<const DraftFault> drafts = {}) {
   Reader top(whole);
   Scenario scenario;
   scenario.file = whole.file();
@@ -124,8 +125,8 @@ Scenario read_resolved(const ParserTables& tables, const Value& whole, int inden
   scenario.duration = top.positive_duration("duration", scenario.duration);
   scenario.until = read_until(top.object("until"), format);
 
-  ParseContext context{format, scenario.nodes, peek_clients(top), scenario.duration,
-                       nullptr, false, &tables};
+  ParseContext context{format, scenario.nodes, peek_clients(top), scenario.duration, nullptr,
+                       false,  &tables};
   scenario.network =
       read_network(top.object("network"), context, top.object("workload").take("placement"));
   context.network = &scenario.network;
@@ -140,6 +141,7 @@ Scenario read_resolved(const ParserTables& tables, const Value& whole, int inden
   scenario.spare_majority = top.choice("budget", {"none", "majority"}, 0) == 1;
   scenario.byzantine = byzantine::read_schedule(top, context);
   if (const auto faults = top.take("faults")) scenario.faults = read_faults(*faults, context);
+  if (!drafts.empty()) scenario.faults = read_draft_faults(scenario.file, drafts, context);
   scenario.limits = read_fault_limits(top, context, scenario);
   require_processors_for_faults(top, scenario);
   scenario.doubled = read_doubled(top, scenario);
@@ -252,6 +254,56 @@ Scenario read_whole(const ParserTables& tables, Document document, const Overrid
   return scenario;
 }
 
+// The other keys that need a Document, `extends` and `without`, are errors without one.
+bool needs_document(const Json& json) {
+  const auto expect = json.find("expect");
+  return json.contains("values") || json.contains("sweep") ||
+         (expect != json.end() && expect->contains("sweep"));
+}
+
+// Whole programs check their faults as they are written, and their triggers need a path.
+bool needs_written_faults(const Json& json) {
+  const auto protocol = json.find("protocol");
+  return protocol != json.end() && protocol->is_string() &&
+         protocol->get_ref<const std::string&>() == programs_protocol_name;
+}
+
+// Nothing if the scenario needs a Document, or has an error, which its text describes better.
+std::optional<Scenario> read_directly(const ParserTables& tables, const std::string& name,
+                                      const Json& json, std::span<const DraftFault> drafts = {}) {
+  if (needs_document(json) || (!drafts.empty() && needs_written_faults(json))) return std::nullopt;
+  try {
+    std::optional<Scenario> scenario = read_resolved(tables, Value(name, json), -1, drafts);
+    scenario->effective = scenario->resolved;
+    return scenario;
+  } catch (const ScenarioError&) {
+    return std::nullopt;
+  }
+}
+
+Marks marks_for(const Json& json) {
+  Marks marks;
+  if (!json.is_structured()) return marks;
+  marks.children.reserve(json.size());
+  for (const Json& member : json) marks.children.push_back(marks_for(member));
+  return marks;
+}
+
+// Nothing if a path does not fit.
+std::optional<Draft> with_overrides(const Draft& draft, const Overrides& overrides) {
+  const bool sets_faults = std::ranges::any_of(
+      overrides, [](const auto& one) { return one.first.starts_with("faults"); });
+  Json json = sets_faults ? written_scenario(draft) : draft.settings;
+  Marks marks = marks_for(json);
+  try {
+    Document document({}, std::move(json), std::move(marks));
+    set_all(document, overrides);
+    return sets_faults ? draft_of(document.json()) : Draft{document.json(), draft.faults};
+  } catch (const ScenarioError&) {
+    return std::nullopt;
+  }
+}
+
 }  // namespace
 
 Overrides overrides_from(const std::string& file, const std::vector<std::string>& settings,
@@ -280,18 +332,25 @@ Scenario parse_scenario(const ParserTables& tables, const std::string& name, std
 }
 
 Scenario read_generated(const ParserTables& tables, const std::string& name, const Json& json) {
-  try {
-    // The other keys that need a Document, `extends` and `without`, are errors here.
-    const auto expect = json.find("expect");
-    if (!json.contains("values") && !json.contains("sweep") &&
-        (expect == json.end() || !expect->contains("sweep"))) {
-      Scenario scenario = read_resolved(tables, Value(name, json), -1);
-      scenario.effective = scenario.resolved;
-      return scenario;
-    }
-  } catch (const ScenarioError&) {  // NOLINT(bugprone-empty-catch): the text gives a better error
-  }
+  if (auto scenario = read_directly(tables, name, json)) return *std::move(scenario);
   return parse_scenario(tables, name, write_json(json), {});
+}
+
+Scenario read_draft(const ParserTables& tables, const std::string& name, const Json& settings,
+                    const DraftFaults& faults) {
+  if (auto scenario = read_directly(tables, name, settings, faults)) return *std::move(scenario);
+  return read_generated(tables, name, written_scenario({settings, faults}));
+}
+
+Overridden read_overridden(const ParserTables& tables, const std::string& name, const Draft& draft,
+                           const Overrides& overrides) {
+  if (auto changed = with_overrides(draft, overrides)) {
+    if (auto scenario = read_directly(tables, name, changed->settings, changed->faults))
+      return {*std::move(changed), *std::move(scenario)};
+  }
+  Scenario scenario = parse_scenario(tables, name, scenario_text(draft), overrides);
+  Draft resolved = draft_of(Json::parse(scenario.resolved));
+  return {std::move(resolved), std::move(scenario)};
 }
 
 std::vector<Overrides> sweep_points(const Sweep& sweep) {

@@ -9,10 +9,25 @@
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parser_tables.hpp"
 #include "sim/scenario/protocol_description.hpp"
+#include "sim/scenario/read_draft.hpp"
 #include "sim/scenario/suggest.hpp"
 #include "sim/scenario/units.hpp"
 
 namespace lockstep::sim {
+
+struct ParsedAction {
+  // All that the readers of actions and triggers use, if there are no kinds, regions or platform.
+  struct Context {
+    const ProtocolFormat* format;
+    std::uint32_t nodes, clients;
+    bool fifo, has_event;
+    friend bool operator==(const Context&, const Context&) = default;
+  };
+  Context context;
+  FaultAction action;
+  Trigger trigger;
+};
+
 namespace {
 
 constexpr std::uint64_t most_strikes = 1'000'000;  // of one fault in one run
@@ -106,6 +121,23 @@ std::vector<std::string> possible_actions(const Reader& reader, const ParseConte
   return action_names(context);
 }
 
+FaultAction read_named_action(const std::string& key, const Value& value,
+                              const ParseContext& context) {
+  const FaultSpec* spec = context.tables->find_fault_spec(key);
+  if (spec != nullptr && is_request(*spec, context)) spec = nullptr;
+  if (spec != nullptr && spec->needs_disk && !context.format.has_records) {
+    value.fail_at_key("the protocol " + context.format.name +
+                      " stores nothing on disk; leave this out");
+  }
+  FaultAction action = spec != nullptr             ? spec->read(value, context)
+                       : means_timer(key, context) ? read_fired_timer(value, context)
+                                                   : read_tell(key, value, context);
+  if (auto* restart = std::get_if<Restart>(&action)) {
+    for (Target& target : restart->who) target.down = target.kind == Target::Kind::some;
+  }
+  return action;
+}
+
 // Reads the one action of the fault; returns its key.
 std::string read_action(Reader& reader, const ParseContext& context, Fault& fault) {
   std::string found;
@@ -117,18 +149,7 @@ std::string read_action(Reader& reader, const ParseContext& context, Fault& faul
                          "'; split it into two faults");
     }
     found = key;
-    const FaultSpec* spec = context.tables->find_fault_spec(key);
-    if (spec != nullptr && is_request(*spec, context)) spec = nullptr;
-    if (spec != nullptr && spec->needs_disk && !context.format.has_records) {
-      value->fail_at_key("the protocol " + context.format.name +
-                         " stores nothing on disk; leave this out");
-    }
-    fault.action = spec != nullptr              ? spec->read(*value, context)
-                   : means_timer(key, context) ? read_fired_timer(*value, context)
-                                               : read_tell(key, *value, context);
-  }
-  if (auto* restart = std::get_if<Restart>(&fault.action)) {
-    for (Target& target : restart->who) target.down = target.kind == Target::Kind::some;
+    fault.action = read_named_action(key, *value, context);
   }
   if (!found.empty()) return found;
   reader.finish();
@@ -239,6 +260,83 @@ Fault read_fault(Reader reader, ParseContext context, bool timed = true) {
   return fault;
 }
 
+// Returns false for a timing that is unusual or wrong, which is then left to read_when().
+bool take_timing(const DraftFault& draft, Duration end, Fault& fault) {
+  using enum FaultKey;
+  const auto is_valid = [&](FaultKey key, Duration least) {
+    return !draft.has(key) ||
+           (draft.time_or(key) >= least && draft.time_or(key) <= longest_duration);
+  };
+  if (!draft.is_plain() || !is_valid(length, Duration(1))) return false;
+  fault.lasts = draft.time(length);
+  fault.period = draft.time_or(every);
+  const Duration first = draft.has(at) ? draft.start() : draft.time_or(from, fault.period);
+  fault.from = fault.until = Instant(first.ns());
+  if (first < Duration(0) || first >= end) return false;
+  if (draft.has(at)) return draft.has_only({at, length, action});
+  const Duration last = draft.time_or(until, end);
+  fault.until = Instant(last.ns());
+  fault.times = draft.times();
+  if (last <= first || last > end || fault.times < 1 || fault.times > most_strikes) return false;
+  if (draft.has(every)) {
+    fault.when = Fault::When::every;
+    return draft.has_only({every, from, until, length, action}) && is_valid(every, Duration(1)) &&
+           (last - first).ns() / fault.period.ns() < std::int64_t{most_strikes};
+  }
+  if (draft.has(random)) {
+    fault.when = Fault::When::random;
+    return draft.has_only({random, times, from, until, length, action}) && draft.has(times);
+  }
+  fault.when = Fault::When::event;
+  return draft.has(when) && is_valid(after, Duration(0));
+}
+
+// Returns false for an action that is unknown or wrong, unless its reader has thrown.
+bool take_action(const std::string& file, const DraftFault& draft, ParseContext context,
+                 Fault& fault) {
+  context.has_event = draft.has(FaultKey::when);
+  const Network& network = *context.network;
+  const ParsedAction::Context used{&context.format, context.nodes, context.clients, network.fifo,
+                                   context.has_event};
+  const bool is_reusable = (context.kinds == nullptr || context.kinds->empty()) &&
+                           !network.regions && network.platform.empty();
+  if (const auto& known = draft.parsed(); is_reusable && known && known->context == used) {
+    fault.action = known->action;
+    if (context.has_event) fault.trigger = known->trigger;
+  } else {
+    const std::string key(draft.name());
+    if (context.tables->find_fault_spec(key) == nullptr && key != fire_key &&
+        std::ranges::count(context.format.verbs, key) == 0)
+      return false;
+    if (context.has_event) {
+      const Json text = draft.trigger().text();
+      fault.trigger = read_trigger(Value(file, text), context);
+    }
+    fault.action = read_named_action(key, Value(file, draft.parameters()), context);
+    if (!can_hit_copies(fault.action) && !copies_named(fault.action).empty()) return false;
+    if (is_reusable) {
+      draft.parsed() =
+          std::make_shared<const ParsedAction>(ParsedAction{used, fault.action, fault.trigger});
+    }
+  }
+  fault.trigger.after = draft.time_or(FaultKey::after);
+  const FaultSpec& spec = context.tables->spec_of(fault.action);
+  return spec.lasts != (fault.lasts ? Lasts::no : Lasts::must) &&
+         (spec.objection == nullptr ||
+          spec.objection(fault.action, fault.lasts.has_value()).empty());
+}
+
+void add_written_fault(const Value& item, const ParseContext& context, std::vector<Fault>& faults) {
+  Fault& fault = faults.emplace_back(read_fault(item.object(), context));
+  if (fault.when != Fault::When::event || fault.trigger.kind != Trigger::Kind::struck) return;
+  if (faults.size() == 1)
+    item.fail(
+        "'after' without 'when' counts from the previous fault, but this is the first fault; add "
+        "'when'");
+  if (!item.json().contains("times"))
+    fault.times = static_cast<std::uint32_t>(strikes_of(faults[faults.size() - 2]));
+}
+
 }  // namespace
 
 Fault read_untimed_fault(Reader reader, const ParseContext& context) {
@@ -262,15 +360,21 @@ Tell read_tell(const std::string& verb, const Value& value, const ParseContext& 
 std::vector<Fault> read_faults(const Value& value, const ParseContext& context) {
   std::vector<Fault> faults;
   faults.reserve(value.json().size());
-  for (const Value& item : value.items()) {
-    Fault& fault = faults.emplace_back(read_fault(item.object(), context));
-    if (fault.when != Fault::When::event || fault.trigger.kind != Trigger::Kind::struck) continue;
-    if (faults.size() == 1)
-      item.fail(
-          "'after' without 'when' counts from the previous fault, but this is the first fault; add "
-          "'when'");
-    if (!item.json().contains("times"))
-      fault.times = static_cast<std::uint32_t>(strikes_of(faults[faults.size() - 2]));
+  for (const Value& item : value.items()) add_written_fault(item, context, faults);
+  return faults;
+}
+
+std::vector<Fault> read_draft_faults(const std::string& file, std::span<const DraftFault> drafts,
+                                     const ParseContext& context) {
+  std::vector<Fault> faults;
+  faults.reserve(drafts.size());
+  for (const DraftFault& draft : drafts) {
+    Fault& fault = faults.emplace_back();
+    if (take_timing(draft, context.duration, fault) && take_action(file, draft, context, fault))
+      continue;
+    faults.pop_back();
+    const Json written = draft.json();
+    add_written_fault(Value(file, written), context, faults);
   }
   return faults;
 }

@@ -119,6 +119,7 @@ void require_processors_for_faults(Reader& top, const Scenario& scenario) {
     if (const auto slow = fault.object().take("slow_processor"))
       slow->fail_at_key("has no effect while computing is free; add 'processors' with some costs");
   }
+  top.fail("faults", "'slow_processor' needs 'processors'");  // a draft's faults are not written
 }
 
 Duration time_for_a_round(const Processors& processors, std::uint32_t nodes) {

@@ -4,6 +4,7 @@
 #include "sim/scenario/parse.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parser_tables.hpp"
+#include "sim/scenario/read_draft.hpp"
 
 namespace lockstep::sim {
 
@@ -28,6 +29,15 @@ Scenario parse_scenario(const std::string& name, std::string_view text,
 
 Scenario read_generated(const std::string& name, const Json& json) {
   return read_generated(parser_tables(), name, json);
+}
+
+Overridden read_overridden(const std::string& name, const Draft& draft,
+                           const Overrides& overrides) {
+  return read_overridden(parser_tables(), name, draft, overrides);
+}
+
+Scenario read_draft(const std::string& name, const Json& settings, const DraftFaults& faults) {
+  return read_draft(parser_tables(), name, settings, faults);
 }
 
 Scenario scenario_at(const Scenario& scenario, const Overrides& point) {

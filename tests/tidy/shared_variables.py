@@ -25,6 +25,7 @@ KNOWN = {
     "is a table of protocols or of their names, which is filled before a run starts": [
         ("sim/world/registry.cpp", "all"), ("sim/world/registry.cpp", "names"),
         ("sim/scenario/program_files.hpp", "programs_table"),
+        ("sim/world/random_faults/draft_sketch.hpp", "typed_workload"),
         ("sim/world/registry.cpp", "programs_forbidden"), ("sim/world/random_faults/kinds.cpp", "unknown"),
         ("sim/world/registry.cpp", "linked_table"), ("sim/hosted/author/main.cpp", "all"),
         ("sim/scenario/client_words.cpp", "known")],

@@ -15,6 +15,8 @@
 namespace lockstep::hosted {
 namespace {
 
+using sim::DraftFault;
+using sim::FaultKey;
 using sim::Json;
 
 std::uint32_t voters_at_start(const Json& config, std::uint32_t nodes) {
@@ -22,15 +24,15 @@ std::uint32_t voters_at_start(const Json& config, std::uint32_t nodes) {
   return count == 0 ? nodes : std::min(count, nodes);
 }
 
-bool has_request(const Json& fault, const Description& description, std::string_view kind) {
+bool has_request(const DraftFault& fault, const Description& description, std::string_view kind) {
   return std::ranges::any_of(description.administration, [&](const std::string& request) {
-    return administration_kind(request) == kind && fault.contains(request);
+    return fault.name() == request && administration_kind(request) == kind;
   });
 }
 
 class Administrator {
  public:
-  Administrator(sim::Sketch& sketch, Duration from, Duration until)
+  Administrator(sim::DraftSketch& sketch, Duration from, Duration until)
       : sketch_(sketch), from_(from), until_(until), previous_(from) {
     const std::uint32_t count =
         voters_at_start(sketch.scenario.value("config", Json()), sketch.stage.nodes);
@@ -38,7 +40,7 @@ class Administrator {
     // A continued run keeps its parent's seed, and so the same node.
     const std::uint64_t seed = sketch.scenario["seed"].get<std::uint64_t>();
     kept_ = 1 + static_cast<std::uint32_t>(mix_seed(seed, 0x6B657074) % count);
-    for (const Json& fault : sketch.scenario["faults"]) note_times(fault);
+    for (const DraftFault& fault : sketch.faults) note_times(fault);
   }
 
   // Swarm selection: each type of request is on or off for the whole window.
@@ -67,17 +69,17 @@ class Administrator {
     } else if (type == "change_voters" && !draw_joint_change(request)) {
       return;
     }
-    Json fault{{"at", to_text(at)}};
-    fault[type] = std::move(request);
+    DraftFault fault = DraftFault::at(at);
+    fault.set_action(type, sim::Parameters(std::move(request)));
     add_fault(std::move(fault));
   }
 
  private:
-  void note_times(const Json& fault) {
-    const auto start = parse_duration(fault.value("at", ""));
+  void note_times(const DraftFault& fault) {
+    const auto start = fault.time(FaultKey::at);
     if (!start) return;
     if (*start >= from_) fault_times_.push_back(*start);
-    const auto length = parse_duration(fault.value("for", ""));
+    const auto length = fault.time(FaultKey::length);
     if (length && *start + *length >= from_) fault_times_.push_back(*start + *length);
   }
 
@@ -100,10 +102,12 @@ class Administrator {
   void add_regular_compaction() {
     const Duration period = (until_ - from_) / dice_.pick({4, 8, 16, 32});
     if (period < milliseconds(1)) return;
-    add_fault({{"every", to_text(milliseconds(period.ns() / 1'000'000))},
-               {"from", to_text(from_)},
-               {"until", to_text(until_)},
-               {"compact", "all"}});
+    DraftFault fault;
+    fault.set(FaultKey::every, milliseconds(period.ns() / 1'000'000));
+    fault.set(FaultKey::from, from_);
+    fault.set(FaultKey::until, until_);
+    fault.set_action("compact", sim::Parameters::only("all"));
+    add_fault(std::move(fault));
   }
 
   bool draw_joint_change(Json& request) {
@@ -140,17 +144,14 @@ class Administrator {
   std::string draw_name() { return sim::node_name(dice_.between(1, sketch_.stage.nodes)); }
 
   // Keeps the faults in the order of their times, for the reader.
-  void add_fault(Json fault) {
-    const auto start_of = [](const Json& one) {
-      return parse_duration(one.value(one.contains("at") ? "at" : "from", ""));
-    };
-    auto& faults = sketch_.scenario["faults"].get_ref<Json::array_t&>();
-    const auto later = std::ranges::find_if(
-        faults, [&](const Json& other) { return start_of(other) > start_of(fault); });
-    faults.insert(later, std::move(fault));
+  void add_fault(DraftFault fault) {
+    const auto later = std::ranges::find_if(sketch_.faults, [&](const DraftFault& other) {
+      return !other.has(FaultKey::random) && other.start() > fault.start();
+    });
+    sketch_.faults.insert(later, std::move(fault));
   }
 
-  sim::Sketch& sketch_;
+  sim::DraftSketch& sketch_;
   sim::Dice& dice_ = sketch_.dice;
   const Description& description_ = sketch_.stage.format->definition->description();
   Duration from_, until_, previous_;
@@ -169,32 +170,36 @@ void draw_initial_voters(sim::Sketch& sketch) {
   sketch.scenario["config"][initial_voters] = sketch.dice.between((nodes + 1) / 2, nodes - 1);
 }
 
-void draw_administration(sim::Sketch& sketch, Duration from, Duration until) {
+void draw_administration(sim::DraftSketch& sketch, Duration from, Duration until) {
   if (sketch.stage.format->definition->description().administration.empty()) return;
   if (from < until) Administrator(sketch, from, until).add_all();
 }
 
-void draw_administration_request(sim::Sketch& sketch, Duration at, const std::string& type,
+void draw_administration_request(sim::DraftSketch& sketch, Duration at, const std::string& type,
                                  const std::string& who) {
   Administrator(sketch, at, at).add_request(at, type, who);
 }
 
-void end_administration(sim::Sketch& sketch) {
+void end_administration(sim::DraftSketch& sketch) {
   const Description& description = sketch.stage.format->definition->description();
   if (!changes_voters(description)) return;
-  Json& faults = sketch.scenario["faults"];
-  const auto is_change = [&](const Json& one) { return has_request(one, description, membership); };
-  if (std::ranges::any_of(faults, is_change) ||
-      sketch.scenario.value("config", Json()).contains(initial_voters))
-    faults.push_back({{"at", to_text(sketch.calm)}, {stop_removed, "all"}});
+  const auto is_change = [&](const DraftFault& one) {
+    return has_request(one, description, membership);
+  };
+  if (std::ranges::any_of(sketch.faults, is_change) ||
+      sketch.scenario.value("config", Json()).contains(initial_voters)) {
+    sketch.faults.emplace_back(DraftFault::at(sketch.calm))
+        .set_action(stop_removed, sim::Parameters::only("all"));
+  }
 }
 
-void remove_administration(Json& scenario, const Description& description, std::string_view kind) {
+void remove_administration(sim::Draft& draft, const Description& description,
+                           std::string_view kind) {
   const bool fixes_voters = kind == membership && changes_voters(description);
-  if (fixes_voters && scenario.contains("config")) scenario["config"].erase(initial_voters);
-  if (!scenario.contains("faults")) return;
-  std::erase_if(scenario["faults"].get_ref<Json::array_t&>(), [&](const Json& fault) {
-    return has_request(fault, description, kind) || (fixes_voters && fault.contains(stop_removed));
+  if (fixes_voters && draft.settings.contains("config"))
+    draft.settings["config"].erase(initial_voters);
+  std::erase_if(draft.faults, [&](const DraftFault& fault) {
+    return has_request(fault, description, kind) || (fixes_voters && fault.name() == stop_removed);
   });
 }
 

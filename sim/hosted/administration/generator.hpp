@@ -6,21 +6,21 @@
 
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/world/random_faults/sketch.hpp"
+#include "sim/world/random_faults/draft_sketch.hpp"
 
 namespace lockstep::hosted {
 
 // Sometimes leaves spare nodes outside the first configuration.
 void draw_initial_voters(sim::Sketch& sketch);
 // Appends requests from `from` up to, but not including, `until`.
-void draw_administration(sim::Sketch& sketch, Duration from, Duration until);
+void draw_administration(sim::DraftSketch& sketch, Duration from, Duration until);
 // Appends one request of this type for the node `who`, unless no argument fits it.
-void draw_administration_request(sim::Sketch& sketch, Duration at, const std::string& type,
+void draw_administration_request(sim::DraftSketch& sketch, Duration at, const std::string& type,
                                  const std::string& who);
 // If the voters may not be all nodes, stops the others at `sketch.calm`.
-void end_administration(sim::Sketch& sketch);
+void end_administration(sim::DraftSketch& sketch);
 // `kind` is as in administration_kind().
-void remove_administration(sim::Json& scenario, const Description& description,
+void remove_administration(sim::Draft& draft, const Description& description,
                            std::string_view kind);
 
 // False unless a majority of the voters is certain to run undisturbed in the end, whichever

@@ -20,9 +20,8 @@
 #include "sim/program/fuzz/subject.hpp"
 #include "sim/program/fuzz/worker_messages.hpp"
 #include "sim/program/run/execute.hpp"
-#include "sim/scenario/generated.hpp"
 #include "sim/scenario/parse.hpp"
-#include "sim/scenario/write_json.hpp"
+#include "sim/scenario/read_draft.hpp"
 #include "sim/world/registry.hpp"
 #include "sim/world/run_remarks.hpp"
 
@@ -50,16 +49,18 @@ RunOptions options_of(const CampaignPlan& plan, bool tests_shared_state) {
   return options;
 }
 
-RunSummary summarise_walk(const CampaignPlan& plan, const guided::Recipe& recipe) {
+RunSummary summarise_walk(const CampaignPlan& plan, Generation& generation,
+                          const guided::Recipe& recipe) {
   RunOptions options = options_of(plan, false);
   hosted::SeenEvents events(options);
-  walk::Result walked = perform_walk(plan, recipe, options, false);
+  walk::Result walked = generation.perform_walk(recipe, options, false);
   guided::Feedback feedback{walked.outcome.steps};
-  if (!walked.scenario.is_null()) {
-    walked.walked = read_generated("seed-" + std::to_string(recipe.seed), walked.scenario);
+  if (walked.scenario) {
+    walked.walked = read_draft("seed-" + std::to_string(recipe.seed), *walked.scenario);
     walked.outcome = execute(walked.walked, FabricKind::loop, options);
     feedback.steps += walked.outcome.steps;
-    if (walked.outcome.verdict != RunVerdict::pass) feedback.scenario = write_json(walked.scenario);
+    if (walked.outcome.verdict != RunVerdict::pass)
+      feedback.scenario = scenario_text(*walked.scenario);
   }
   RunSummary summary = summarise_run(walked.walked, std::move(walked.outcome), events);
   summary.feedback = std::move(feedback);
@@ -68,8 +69,8 @@ RunSummary summarise_walk(const CampaignPlan& plan, const guided::Recipe& recipe
 }
 
 // The task is "+" or "-" for RunOptions::tests_shared_state, and then a recipe or a scenario.
-RunSummary perform(const CampaignPlan& plan, const std::string& task) {
-  Json generated;  // null for a stored scenario
+RunSummary perform(const CampaignPlan& plan, Generation& generation, const std::string& task) {
+  std::optional<Draft> generated;  // none for a stored scenario
   std::string name = "stored";
   bool is_observed = task.starts_with('-');  // a stored run, but not a stored finding
   std::optional<guided::Recipe> at_crash_point;
@@ -80,15 +81,15 @@ RunSummary perform(const CampaignPlan& plan, const std::string& task) {
     if (plan.hangs == recipe.seed) {
       for (;;) pause();
     }
-    if (is_walk(recipe)) return summarise_walk(plan, recipe);
+    if (is_walk(recipe)) return summarise_walk(plan, generation, recipe);
     name = "seed-" + std::to_string(recipe.seed);
-    generated = scenario_of(plan, recipe);
+    generated = generation.draft(recipe);
     if (is_for_crash_point(recipe)) at_crash_point = recipe;
     is_observed = recipe.method != guided::Recipe::Method::broad;
     if (subject_of(plan).starts_processes && is_run_twice(plan, recipe.seed)) difference.emplace();
   }
   Scenario scenario =
-      generated.is_null() ? parse_scenario(name, task.substr(1)) : read_generated(name, generated);
+      generated ? read_draft(name, *generated) : parse_scenario(name, task.substr(1));
   scenario.expect.strict = false;  // strict mode applies to the sum of the runs
   RunOptions options = options_of(plan, task.starts_with('+'));
   std::optional<guided::Observer> observer;
@@ -101,7 +102,7 @@ RunSummary perform(const CampaignPlan& plan, const std::string& task) {
   guided::Feedback feedback{outcome.steps};
   if (observer) feedback.observation = observer->observation();
   if (observer && outcome.verdict == RunVerdict::pass)
-    feedback.scenario = generated.is_null() ? task.substr(1) : write_json(generated);
+    feedback.scenario = generated ? scenario_text(*generated) : task.substr(1);
   RunSummary summary = summarise_run(scenario, std::move(outcome), events);
   summary.feedback = std::move(feedback);
   if (at_crash_point) summary.report = crash_point_report(*at_crash_point, phases);
@@ -149,8 +150,11 @@ class Campaign {
       : plan_(plan),
         events_(events),
         result_(plan.protocol),
-        pool_([&plan](const std::string& task) { return encode_summary(perform(plan, task)); },
-              plan.jobs, worker_limits(plan.patience, subject_of(plan)), host_of(plan)),
+        pool_(
+            [this](const std::string& task) {
+              return encode_summary(perform(plan_, generation_, task));
+            },
+            plan.jobs, worker_limits(plan.patience, subject_of(plan)), host_of(plan)),
         next_(plan.first) {}
 
   guided::Recipe next_recipe() { return scheduler_.next(next_++); }
@@ -265,7 +269,7 @@ class Campaign {
   Run first_run(const guided::Recipe& recipe) {
     const auto text = [&]() -> std::string {
       try {
-        return scenario_of(plan_, recipe).dump();
+        return scenario_text(generation_.draft(recipe));
       } catch (const ScenarioError&) {  // the run will report the same error
         return {};
       }
@@ -400,6 +404,7 @@ class Campaign {
   const CampaignPlan& plan_;
   const CampaignEvents& events_;
   CampaignResult result_;
+  Generation generation_{plan_};  // each worker has a copy
   NotesInterrupts notes_;
   WorkerPool pool_;
   Clock::time_point start_ = Clock::now(), seeds_start_ = start_;

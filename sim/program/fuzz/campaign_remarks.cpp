@@ -78,15 +78,16 @@ bool lacks_faulty_nodes(const CampaignPlan& plan, const CampaignResult& result) 
       protocol.format.byzantine || (protocol.attacks && find_kind(*protocol.attacks, "twins"));
   if (!is_byzantine || result.never_seen.has_seen_any(NeverSeen::faulty_nodes)) return false;
   const FaultModel model = fault_model_of(plan);
-  const bool are_left_out = (model.excludes("traitor") || model.excludes("twins")) &&
-                            !model.allows("traitor") && !model.allows("twins");
+  const bool are_left_out =
+      (model.excludes(FaultType::traitor) || model.excludes(FaultType::twins)) &&
+      !model.allows(FaultType::traitor) && !model.allows(FaultType::twins);
   return !are_left_out && !plan.ignores_traitors && !(plan.byzzfuzz && plan.byzzfuzz->changed == 0);
 }
 
 std::string remedy_for_faulty_nodes(const CampaignPlan& plan) {
   const FaultModel model = fault_model_of(plan);
   return fmt::format("{}, or pass --ignore {}",
-                     model.allows("traitor") || model.allows("twins")
+                     model.allows(FaultType::traitor) || model.allows(FaultType::twins)
                          ? "allow enough nodes for one to be faulty, try more seeds"
                          : "add 'traitor' and 'twins' to the faults in its fuzzer settings",
                      faulty_nodes_name);
@@ -137,7 +138,7 @@ Json limits_of(const CampaignPlan& plan) {
   const hosted::Description* const description = description_of(plan);
   Json limits = description != nullptr ? hosted::declared_limits(*description) : Json();
   if (plan.written.contains("limits")) limits.update(plan.written["limits"]);
-  Document fixed = Document::from_text(plan.protocol, "{}");
+  Document fixed(plan.protocol, Json::object(), {});
   for (const auto& [path, value] : plan.settings.overrides) {
     if (path.starts_with("limits")) fixed.set(path, value);
   }

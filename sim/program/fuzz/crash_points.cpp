@@ -10,7 +10,7 @@
 #include "core/base/random.hpp"
 #include "core/text/to_text.hpp"
 #include "sim/program/fuzz/generation.hpp"
-#include "sim/scenario/fault_traits.hpp"
+#include "sim/scenario/draft.hpp"
 #include "sim/scenario/units.hpp"
 
 namespace lockstep::sim {
@@ -87,23 +87,27 @@ Json crash_point_scenario(const CampaignPlan& plan, const guided::Recipe& recipe
   const CrashPoints& all = *plan.crash_points;
   const CrashTrial trial = trial_of(recipe);
   const CrashPoints::Point& point = all.points.at(trial.number / all.kinds.size());
-  const std::string& kind = all.kinds[trial.number % all.kinds.size()];
+  const FaultType kind = FaultType::of(all.kinds[trial.number % all.kinds.size()]);
   const std::string node = display_name(point.node);
-  Json scenario = all.calm;
+  Draft draft = draft_of(all.calm);
+  Json& scenario = draft.settings;
   scenario["title"] =
       fmt::format("Seed {} of a campaign: {}", recipe.seed, plan.base->value("title", ""));
   if (plan.written.contains("fuzz")) scenario["fuzz"] = plan.written["fuzz"];
   for (std::uint64_t number = point.number; number <= point.number + trial.in_recovery;
        number += std::max<std::uint64_t>(trial.in_recovery, 1)) {
-    Json fault{{"when", fmt::format("{} reaches crash point {}", node, number)},
-               {"from", to_text(all.from)}};
+    DraftFault fault =
+        DraftFault::on({node, fmt::format("reaches crash point {}", number)}, all.from);
     if (const auto until = plan.written.value(Json::json_pointer("/fuzz/until"), "");
         !until.empty())
-      fault["until"] = to_text(parse_duration(until).value() - time_down);
-    fault[kind == "kill" ? "kill" : "crash"] =
-        kind == "torn" ? Json{{"who", node}, {"torn", true}} : Json(node);
-    fault["for"] = to_text(time_down);
-    scenario["faults"].push_back(std::move(fault));
+      fault.set(FaultKey::until, parse_duration(until).value() - time_down);
+    if (kind->variant_of.empty()) {
+      fault.set_action(kind, Parameters::only(node));
+    } else {
+      fault.set_action(kind->variant_of, Parameters().who(node).with(kind->key, true));
+    }
+    fault.set(FaultKey::length, time_down);
+    draft.faults.push_back(std::move(fault));
   }
   // Later writes would only hide what was lost.
   const Duration stop = milliseconds(point.at.ns() / 1'000'000 + 1);
@@ -116,7 +120,7 @@ Json crash_point_scenario(const CampaignPlan& plan, const guided::Recipe& recipe
   if (ends_early) workload["stop"] = to_text(stop);
   if (workload.is_null()) scenario.erase("workload");
   scenario["duration"] = to_text(ends_early ? end : std::max(end, duration));
-  return plan.settings.apply(std::move(scenario));
+  return plan.settings.apply(written_scenario(std::move(draft)));
 }
 
 Json crash_point_report(const guided::Recipe& recipe, const hosted::PhaseObserver& seen) {

@@ -12,47 +12,18 @@
 #include "sim/base/process/programs.hpp"
 #include "sim/hosted/administration/generator.hpp"
 #include "sim/program/fuzz/crash_points.hpp"
+#include "sim/program/fuzz/draft_settings.hpp"
 #include "sim/program/fuzz/programs.hpp"
 #include "sim/program/fuzz/strategies.hpp"
 #include "sim/program/fuzz/subject.hpp"
 #include "sim/scenario/fault_bound.hpp"
-#include "sim/search/fuzz/draw_programs.hpp"
+#include "sim/search/fuzz/draw_draft.hpp"
 #include "sim/search/fuzz/uneven_links.hpp"
 #include "sim/search/guided/dense_scenario.hpp"
 #include "sim/world/registry.hpp"
 
 namespace lockstep::sim {
 namespace {
-
-Json generated_scenario(const CampaignPlan& plan, const Protocol& protocol, std::uint64_t seed) {
-  if (plan.byzzfuzz) return draw_byzzfuzz(protocol, plan.base, *plan.byzzfuzz, seed, plan.budget);
-  if (!plan.base && plan.budget == Budget::majority && tests_uneven_links(protocol, seed))
-    return draw_uneven_links(protocol, seed);
-  return plan.base ? draw_around(*plan.base, seed, plan.budget)
-                   : draw_by_any_method(protocol, seed, plan.budget);
-}
-
-// The finding keeps the key `fuzz` as it is written, so that `shrink` obeys it.
-Json program_scenario(const CampaignPlan& plan, std::uint64_t seed) {
-  Json scenario = draw_program_faults(*plan.base, plan.programs, seed, plan.budget);
-  if (plan.written.contains("fuzz")) scenario["fuzz"] = plan.written["fuzz"];
-  return plan.settings.apply(std::move(scenario));
-}
-
-// Every scenario of a protocol passes through here. The result has the fixed values, stays within
-// the fault model, and lacks the requests that the user has switched off.
-Json draw_within(const CampaignPlan& plan, const FaultModel& model, bool varies_file,
-                 std::uint64_t seed, const walk::Generator& generate) {
-  const auto& definition = model.protocol().format.definition;
-  return (varies_file ? plan.settings : guided_settings(plan)).draw(seed, [&](std::uint64_t one) {
-    Json scenario = generate(one);
-    for (const std::string& kind : plan.strategies.without) {
-      if (definition) hosted::remove_administration(scenario, definition->description(), kind);
-    }
-    if (!model.is_narrowed()) return model.confine(std::move(scenario), varies_file);
-    return with_adapted_deadlines(model.confine(scenario, varies_file), scenario);
-  });
-}
 
 constexpr unsigned attempts_at_own_pace = 200;
 
@@ -64,23 +35,112 @@ guided::Recipe plainest_dense_recipe(const FaultModel& model, std::uint64_t seed
   return recipe;
 }
 
-// The task refers to all arguments.
-walk::Task walk_task(const CampaignPlan& plan, const FaultModel& model,
-                     const guided::Recipe& recipe, const guided::Strategies& strategies) {
-  const bool varies_file = plan.base && !model.protocol().format.definition;
-  const auto draw = [&plan, &model, varies_file](std::uint64_t seed,
-                                                 const walk::Generator& generate) {
-    return draw_within(plan, model, varies_file, seed, generate);
+}  // namespace
+
+Generation::Generation(const CampaignPlan& plan)
+    : plan_(plan),
+      model_(fault_model_of(plan)),
+      guided_settings_(guided_settings(plan)),
+      strategies_(strategies_of(plan)),
+      has_fixed_timing_(fixes_timing(plan)) {}
+
+Draft Generation::draft(const guided::Recipe& recipe) {
+  if (is_for_crash_point(recipe)) return draft_of(crash_point_scenario(plan_, recipe));
+  if (recipe.method == guided::Recipe::Method::walk) return draft_of(walked_scenario(recipe));
+  if (recipe.method != guided::Recipe::Method::broad) return dense_run(recipe);
+  return subject_of(plan_).needs_scenario_file ? draft_of(program_run(recipe.seed))
+                                               : broad_run(recipe.seed);
+}
+
+const Variations& Generation::variations() {
+  return variations_ ? *variations_ : variations_.emplace(plan_.base.value());
+}
+
+// Every scenario of a protocol passes through here. The result has the fixed values, stays within
+// the fault model, and lacks the requests that the user has switched off.
+Draft Generation::draw_within(bool varies_file, std::uint64_t seed,
+                              const walk::Generator& generate) const {
+  const auto& definition = model_.protocol().format.definition;
+  const auto confined = [&](std::uint64_t one) {
+    Draft draft = generate(one);
+    for (const std::string& kind : plan_.strategies.without) {
+      if (definition) hosted::remove_administration(draft, definition->description(), kind);
+    }
+    const auto original = model_.is_narrowed() ? std::optional(draft) : std::nullopt;
+    model_.confine(draft, varies_file);
+    if (original) adapt_deadlines(draft, *original);
+    return draft;
   };
-  walk::Task task{model.protocol(), recipe, strategies, plan.budget, draw};
-  task.has_fixed_timing = fixes_timing(plan);
-  if (varies_file) task.base = &*plan.base;
+  return draw_with_settings(varies_file ? plan_.settings : guided_settings_, seed, confined);
+}
+
+Draft Generation::broad_run(std::uint64_t seed) {
+  const Protocol& protocol = model_.protocol();
+  return draw_within(plan_.base.has_value(), seed, [&](std::uint64_t one) {
+    if (plan_.byzzfuzz)
+      return draft_of(draw_byzzfuzz(protocol, plan_.base, *plan_.byzzfuzz, one, plan_.budget));
+    if (plan_.base) return variations().draw(one, plan_.budget);
+    if (plan_.budget == Budget::majority && tests_uneven_links(protocol, one))
+      return draft_of(draw_uneven_links(protocol, one));
+    return draft_by_any_method(protocol, one, plan_.budget);
+  });
+}
+
+Draft Generation::dense_run(const guided::Recipe& recipe) const {
+  std::optional<guided::Recipe> other;  // for the attempts after the first
+  unsigned attempts = 0;
+  return draw_within(false, recipe.seed, [&](std::uint64_t seed) {
+    // A fixed time may be after the end of every run at this pace.
+    if (++attempts == attempts_at_own_pace) other = plainest_dense_recipe(model_, seed);
+    if (attempts > 1) {
+      if (!other) other = recipe;
+      other->seed = seed;
+      // The values of --set may fit no continuation of this parent.
+      if (!recipe.parent.empty()) other->method = guided::Recipe::Method::dense;
+    }
+    return guided::draw_dense(model_.protocol(), other ? *other : recipe, strategies_,
+                              plan_.budget);
+  });
+}
+
+// The finding keeps the key `fuzz` as it is written, so that `shrink` obeys it.
+Json Generation::program_run(std::uint64_t seed) {
+  if (!programs_) programs_.emplace(plan_.base.value(), plan_.programs);
+  Json scenario = programs_->draw(seed, plan_.budget);
+  if (plan_.written.contains("fuzz")) scenario["fuzz"] = plan_.written["fuzz"];
+  return plan_.settings.apply(std::move(scenario));
+}
+
+// The task refers to the recipe.
+walk::Task Generation::walk_task(const guided::Recipe& recipe) {
+  const bool varies_file = plan_.base && !model_.protocol().format.definition;
+  const auto draw = [this, varies_file](std::uint64_t seed, const walk::Generator& generate) {
+    return draw_within(varies_file, seed, generate);
+  };
+  walk::Task task{model_.protocol(), recipe, strategies_, plan_.budget, draw};
+  task.has_fixed_timing = has_fixed_timing_;
+  if (varies_file) task.base = &variations();
   return task;
 }
 
+walk::Result Generation::perform_walk(const guided::Recipe& recipe, const RunOptions& options,
+                                      bool wants_scenario, std::function<void(const Json&)> save) {
+  walk::Task task = walk_task(recipe);
+  task.wants_scenario = wants_scenario;
+  task.save = std::move(save);
+  return walk::perform(task, options);
+}
+
+void Generation::try_walk() {
+  const guided::Recipe recipe{.seed = 1, .method = guided::Recipe::Method::dense};
+  walk::try_start(walk_task(recipe));
+}
+
+void Generation::try_dense_run() { (void)dense_run(plainest_dense_recipe(model_, 1)); }
+
 // The walk may end or hang its process, so a worker performs it, and saves each stage of the
 // scenario as a line.
-Json walked_scenario(const CampaignPlan& plan, const guided::Recipe& recipe) {
+Json Generation::walked_scenario(const guided::Recipe& recipe) {
   const ScratchFile stages;
   const auto save = [&](const Json& scenario) {
     if (dprintf(stages.descriptor(), "%s\n", scenario.dump().c_str()) < 0)
@@ -90,9 +150,9 @@ Json walked_scenario(const CampaignPlan& plan, const guided::Recipe& recipe) {
     RunOptions options;
     options.search_steps = campaign_search_steps;
     options.tests_shared_state = false;
-    return perform_walk(plan, recipe, options, true, save).scenario.dump();
+    return scenario_text(perform_walk(recipe, options, true, save).scenario.value());
   };
-  WorkerPool pool(work, 1, worker_limits(plan.patience, subject_of(plan)));
+  WorkerPool pool(work, 1, worker_limits(plan_.patience, subject_of(plan_)));
   pool.give(0, "");
   std::optional<WorkerAnswer> answer;
   while (!answer) answer = pool.take(std::chrono::milliseconds(200));
@@ -105,12 +165,10 @@ Json walked_scenario(const CampaignPlan& plan, const guided::Recipe& recipe) {
   return Json::parse(last);
 }
 
-}  // namespace
-
 FaultModel fault_model_of(const CampaignPlan& plan) {
   const Protocol& protocol = protocol_named(plan.protocol);
   if (plan.base) return FaultModel(protocol, *plan.base);
-  Document fixed = Document::from_text(plan.protocol, "{}");
+  Document fixed(plan.protocol, Json::object(), {});
   for (const auto& [path, value] : plan.settings.overrides) {
     if (path.starts_with("fuzz") || (path.starts_with("config") && has_stakes(protocol.format)))
       fixed.set(path, value);
@@ -129,58 +187,24 @@ void find_misfits(CampaignPlan& plan) {
   if (guided_settings(plan).overrides.empty()) return;
   CampaignPlan trial = plan;
   trial.settings.attempts = 1000;
-  const guided::Recipe recipe{.seed = 1, .method = guided::Recipe::Method::dense};
   for (const char* strategy : {"dense", walk::strategy_name}) {
     const bool walks = std::string_view(strategy) == walk::strategy_name;
     if (!(walks ? obstacle_to_walks(plan) : obstacle_to_dense_runs(plan)).empty()) continue;
-    const FaultModel model = fault_model_of(plan);
+    Generation generation(trial);
     try {
-      if (walks) {
-        walk::try_start(walk_task(trial, model, recipe, strategies_of(plan)));
-      } else {
-        (void)scenario_of(trial, plainest_dense_recipe(model, recipe.seed));
-      }
+      walks ? generation.try_walk() : generation.try_dense_run();
     } catch (const ScenarioError& error) {
       plan.misfits[strategy] = std::string("the fixed values fit no ") + error.what();
     }
   }
 }
 
-walk::Result perform_walk(const CampaignPlan& plan, const guided::Recipe& recipe,
-                          const RunOptions& options, bool wants_scenario,
-                          std::function<void(const Json&)> save) {
-  const FaultModel model = fault_model_of(plan);
-  const guided::Strategies strategies = strategies_of(plan);
-  walk::Task task = walk_task(plan, model, recipe, strategies);
-  task.wants_scenario = wants_scenario;
-  task.save = std::move(save);
-  return walk::perform(task, options);
-}
-
 Json drawn_scenario(const CampaignPlan& plan, std::uint64_t seed) {
-  if (subject_of(plan).needs_scenario_file) return program_scenario(plan, seed);
-  const FaultModel model = fault_model_of(plan);
-  return draw_within(plan, model, plan.base.has_value(), seed, [&](std::uint64_t one) {
-    return generated_scenario(plan, model.protocol(), one);
-  });
+  return scenario_of(plan, guided::Recipe{.seed = seed});
 }
 
 Json scenario_of(const CampaignPlan& plan, const guided::Recipe& recipe) {
-  if (is_for_crash_point(recipe)) return crash_point_scenario(plan, recipe);
-  if (recipe.method == guided::Recipe::Method::broad) return drawn_scenario(plan, recipe.seed);
-  if (recipe.method == guided::Recipe::Method::walk) return walked_scenario(plan, recipe);
-  guided::Recipe attempt = recipe;
-  const FaultModel model = fault_model_of(plan);
-  unsigned attempts = 0;
-  return draw_within(plan, model, false, recipe.seed, [&](std::uint64_t seed) {
-    attempt.seed = seed;
-    // A fixed time may be after the end of every run at this pace.
-    if (++attempts == attempts_at_own_pace) attempt = plainest_dense_recipe(model, seed);
-    // The values of --set may fit no continuation of this parent.
-    if (seed != recipe.seed && !recipe.parent.empty())
-      attempt.method = guided::Recipe::Method::dense;
-    return guided::draw_dense(model.protocol(), attempt, strategies_of(plan), plan.budget);
-  });
+  return written_scenario(Generation(plan).draft(recipe));
 }
 
 Json scenario_of(const CampaignPlan& plan, const Finding& finding) {

@@ -15,6 +15,7 @@
 #include "sim/program/fuzz/subject.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/program/run/output_log.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/scenario/units.hpp"
 #include "sim/search/fuzz/draw_programs.hpp"
@@ -126,9 +127,9 @@ void find_start_of_service(CampaignPlan& plan) {
   if (subject.has_phases &&
       !has_any(base, {"/config/times_from", "/fuzz/from", "/fuzz/until", "/down"}))
     base["config"]["times_from"] = "ready";
-  Json calm = draw_program_faults(base, plan.programs, 1, plan.budget);
-  calm["faults"] = late_starts(base);
-  const Scenario scenario = parse_scenario(plan.programs, calm.dump());
+  Json calm = ProgramScenarios(base, plan.programs).draw(1, plan.budget);
+  calm["faults"] = with_only_late_starts(base)["faults"];
+  const Scenario scenario = read_generated(plan.programs, calm);
   const NotesInterrupts notes;
   WorkerPool pool([&](const std::string&) { return observe_calm_run(scenario).dump(); }, 1,
                   worker_limits(plan.patience, subject));
@@ -153,7 +154,7 @@ void find_start_of_service(CampaignPlan& plan) {
   if (subject.has_phases && plan.strategies.has(guided::Strategy::rounds))
     add_rounds(base, scenario, seen);
   if (!has_any(base, {"/fuzz/from"})) base["fuzz"]["from"] = seen.at("from");
-  (void)draw_program_faults(base, plan.programs, 1, plan.budget);  // refuses a round without room
+  (void)ProgramScenarios(base, plan.programs).draw(1, plan.budget);  // refuses a round without room
 }
 
 WorkerLimits worker_limits(std::chrono::seconds patience, const Subject& subject) {

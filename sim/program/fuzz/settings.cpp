@@ -6,9 +6,9 @@
 
 #include "core/base/random.hpp"
 #include "sim/hosted/administration/requests.hpp"
+#include "sim/program/fuzz/draft_settings.hpp"
 #include "sim/scenario/fault_bound.hpp"
-#include "sim/scenario/generated.hpp"
-#include "sim/scenario/parse.hpp"
+#include "sim/scenario/read_draft.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
 #include "sim/world/random_faults/owed.hpp"
 
@@ -87,27 +87,50 @@ bool has_generated_assertions(const Json& scenario) {
 }
 
 // The generated traitors and the fixed ones may be too many together.
-bool adds_too_many_traitors(const Json& scenario, const Overrides& overrides) {
+bool adds_too_many_traitors(const Draft& draft, const Overrides& overrides) {
   const auto names_traitors = [](const auto& one) {
     return one.first.starts_with("twins") || one.first.starts_with("adversary") ||
            one.first.starts_with("rounds");
   };
   if (std::ranges::none_of(overrides, names_traitors)) return false;
-  const std::string text = scenario.dump();
-  const Scenario after = parse_scenario(generated_name, text, overrides);
+  const Scenario after = read_overridden(generated_name, draft, overrides).scenario;
   return !FaultBound(after).allows(traitors_in(after)) &&
-         traitors_in(parse_scenario(generated_name, text)).size() > 0;
+         traitors_in(read_draft(generated_name, draft)).size() > 0;
+}
+
+Draft with_settings(Draft draft, const CampaignSettings& settings) {
+  if (!settings.overrides.empty()) {
+    auto [changed, after] = read_overridden(generated_name, draft, settings.overrides);
+    const Scenario before = read_draft(generated_name, draft);
+    if (has_stakes(*after.format) && !FaultBound(after).allows(traitors_in(after)) &&
+        FaultBound(before).allows(traitors_in(before))) {
+      throw ScenarioError(
+          generated_name, {}, "config",
+          "the fixed values give the traitors too much stake; write them in the file");
+    }
+    draft = std::move(changed);
+    draft.settings["duration"] = to_text(after.duration);
+    for (const Deadline& deadline : liveness_deadlines)
+      adapt_deadline(draft.settings, deadline, before, after, settings.overrides);
+  }
+  if (!settings.ignored.empty()) draft.settings["expect"]["ignore"] = settings.ignored;
+  return draft;
 }
 
 }  // namespace
 
+void adapt_deadlines(Draft& changed, const Draft& original) {
+  const Scenario before = read_draft(generated_name, original);
+  const Scenario after = read_draft(generated_name, changed);
+  for (const Deadline& deadline : liveness_deadlines)
+    adapt_deadline(changed.settings, deadline, before, after, {});
+}
+
 Json with_adapted_deadlines(Json changed, const Json& original) {
   if (changed == original) return changed;
-  const Scenario before = read_generated(generated_name, original);
-  const Scenario after = read_generated(generated_name, changed);
-  for (const Deadline& deadline : liveness_deadlines)
-    adapt_deadline(changed, deadline, before, after, {});
-  return changed;
+  Draft draft = draft_of(std::move(changed));
+  adapt_deadlines(draft, draft_of(original));
+  return written_scenario(std::move(draft));
 }
 
 bool CampaignSettings::changes_runs() const {
@@ -117,38 +140,30 @@ bool CampaignSettings::changes_runs() const {
 }
 
 Json CampaignSettings::apply(Json scenario) const {
-  if (!overrides.empty()) {
-    const std::string text = scenario.dump();
-    const Scenario after = parse_scenario(generated_name, text, overrides);
-    const Scenario before = read_generated(generated_name, scenario);
-    if (has_stakes(*after.format) && !FaultBound(after).allows(traitors_in(after)) &&
-        FaultBound(before).allows(traitors_in(before))) {
-      throw ScenarioError(
-          generated_name, {}, "config",
-          "the fixed values give the traitors too much stake; write them in the file");
-    }
-    scenario = Json::parse(after.resolved);
-    scenario["duration"] = to_text(after.duration);
-    for (const Deadline& deadline : liveness_deadlines)
-      adapt_deadline(scenario, deadline, before, after, overrides);
-  }
-  if (!ignored.empty()) scenario["expect"]["ignore"] = ignored;
-  return scenario;
+  return written_scenario(with_settings(draft_of(std::move(scenario)), *this));
 }
 
 Json CampaignSettings::draw(std::uint64_t seed,
                             const std::function<Json(std::uint64_t)>& generate) const {
-  if (overrides.empty()) return apply(generate(seed));
+  return written_scenario(
+      draw_with_settings(*this, seed, [&](std::uint64_t one) { return draft_of(generate(one)); }));
+}
+
+Draft draw_with_settings(const CampaignSettings& settings, std::uint64_t seed,
+                         const std::function<Draft(std::uint64_t)>& generate) {
+  const Overrides& overrides = settings.overrides;
+  const unsigned attempts = settings.attempts;
+  if (overrides.empty()) return with_settings(generate(seed), settings);
   std::optional<ScenarioError> refusal;
   for (unsigned attempt = 0; attempt < attempts; ++attempt) {
     try {
       // 53 bits are exact in every reader of JSON.
-      Json scenario = generate(attempt == 0 ? seed : mix_seed(seed, attempt) >> 11);
-      if (has_other_size(scenario, overrides)) continue;
-      if (has_generated_assertions(scenario) && changes_runs()) continue;
+      Draft draft = generate(attempt == 0 ? seed : mix_seed(seed, attempt) >> 11);
+      if (has_other_size(draft.settings, overrides)) continue;
+      if (has_generated_assertions(draft.settings) && settings.changes_runs()) continue;
       // The fixed ones alone may be too many, on purpose.
-      if (attempt + 1 < attempts && adds_too_many_traitors(scenario, overrides)) continue;
-      return apply(std::move(scenario));
+      if (attempt + 1 < attempts && adds_too_many_traitors(draft, overrides)) continue;
+      return with_settings(std::move(draft), settings);
     } catch (const ScenarioError& error) {
       if (!refusal) refusal = error;
     }

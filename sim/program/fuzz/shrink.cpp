@@ -22,6 +22,7 @@
 #include "sim/program/words.hpp"
 #include "sim/scenario/capacities.hpp"
 #include "sim/scenario/fault_spec.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/search/fuzz/anchor.hpp"
 #include "sim/search/fuzz/declared_limits.hpp"
@@ -303,7 +304,7 @@ int keep_best(const ShrinkFlags& flags, const fs::path& path, const Json& origin
 
 // The shrinker counts and removes nodes without reading the protocol's declaration.
 Json with_all_kinds(Json scenario, const std::string& file) {
-  const Scenario parsed = parse_scenario(file, scenario.dump());
+  const Scenario parsed = read_generated(file, scenario);
   if (parsed.kinds.empty()) return scenario;
   scenario["nodes"] = parsed.nodes;
   scenario["kinds"] = Json::object();

@@ -8,6 +8,7 @@
 #include "sim/program/fuzz/generation.hpp"
 #include "sim/program/fuzz/subject.hpp"
 #include "sim/scenario/fault_bound.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/read_files.hpp"
@@ -56,7 +57,7 @@ std::set<std::string> exceeded_assumptions(const Json& json, const Scenario& sce
   const hosted::Fuzzing& fuzzing = protocol.format.definition->description().fuzzing;
   if (scenario.nodes > fuzzing.max_nodes)
     excesses.insert(std::to_string(scenario.nodes) + " nodes");
-  if (find_kind(*protocol.attacks, "delay") == nullptr &&
+  if (find_kind(*protocol.attacks, FaultType::delay->key) == nullptr &&
       longest_message(scenario, true) > std::max(fuzzing.timescale, fuzzing.latency))
     excesses.insert("slow links");
   if (!FaultBound(scenario).allows(traitors_in(scenario))) excesses.insert("too many traitors");
@@ -107,7 +108,7 @@ void relax_deadline(Json& json, const ShortDeadline& deadline) {
 Scenario parse_without_removed_settings(Json scenario, const ProtocolFormat& format,
                                         const std::string& file) {
   try {
-    return parse_scenario(file, scenario.dump());
+    return read_generated(file, scenario);
   } catch (const ScenarioError&) {
     if (format.definition == nullptr || !scenario["config"].is_object()) throw;
   }
@@ -117,13 +118,15 @@ Scenario parse_without_removed_settings(Json scenario, const ProtocolFormat& for
       config[setting.name] = scenario["config"][setting.name];
   }
   scenario["config"] = std::move(config);
-  return parse_scenario(file, scenario.dump());
+  return read_generated(file, scenario);
 }
 
 void require_allowed_faults(const Json& scenario, const FaultModel& model,
                             const std::string& file) {
   if (!model.is_narrowed()) return;
-  const Json confined = model.confine(scenario, true);
+  Draft draft = draft_of(scenario);
+  model.confine(draft, true);
+  const Json confined = written_scenario(std::move(draft));
   for (const char* key : {"faults", "rounds"}) {
     if (scenario.contains(key) && confined.value(key, Json()) != scenario[key])
       throw ScenarioError(file, {}, key, "the campaign's key 'fuzz' does not allow all of them");
@@ -151,7 +154,7 @@ Json with_current_programs(Json scenario, const CampaignPlan& plan, const std::s
 }  // namespace
 
 Json stored_scenario(Json scenario, const CampaignPlan& plan, const std::filesystem::path& folder) {
-  const Scenario parsed = parse_scenario(plan.protocol, scenario.dump());
+  const Scenario parsed = read_generated(plan.protocol, scenario);
   std::string source = corpus_source;
   for (const std::string& excess : exceeded_assumptions(scenario, parsed))
     source += excess_entry(excess);
@@ -203,7 +206,7 @@ Json restored_scenario(Json scenario, const CampaignPlan& plan, const std::strin
   }
   if (is_generated && !plan.base) scenario.erase("limits");  // today's declaration replaces them
   const Scenario parsed = is_generated ? parse_without_removed_settings(scenario, format, file)
-                                       : parse_scenario(file, scenario.dump());
+                                       : read_generated(file, scenario);
   require_loop(parsed);
   scenario = anchored(Json::parse(parsed.resolved), file);
   if (!plan.settings.ignored.empty()) scenario["expect"]["ignore"] = plan.settings.ignored;

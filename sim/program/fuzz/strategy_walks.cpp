@@ -18,8 +18,9 @@ namespace {
 // broadcast in half.
 std::uint64_t walk_percent_for(const FaultModel& model) {
   const bool separates =
-      std::ranges::any_of(std::array{"partition", "cut", "clog", "lose", "restart"},
-                          [&](const char* kind) { return model.allows(kind); });
+      std::ranges::any_of(std::array{FaultType::partition, FaultType::cut, FaultType::clog,
+                                     FaultType::lose, FaultType::restart},
+                          [&](FaultType kind) { return model.allows(kind); });
   return separates && !model.protocol().format.byzantine ? 50 : 20;
 }
 

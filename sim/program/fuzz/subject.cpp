@@ -27,7 +27,7 @@ bool is_key_of(std::initializer_list<std::string_view> keys, std::string_view ke
 std::string top_key(const std::string& path) { return path.substr(0, path.find_first_of(".[")); }
 
 Json value_of_setting(const std::string& text) {
-  Document document = Document::from_text("--set", "{}");
+  Document document("--set", Json::object(), {});
   document.set("value", text);
   return document.json().at("value");
 }

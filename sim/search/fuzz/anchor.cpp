@@ -4,8 +4,8 @@
 #include <filesystem>
 #include <vector>
 
+#include "sim/scenario/generated.hpp"
 #include "sim/scenario/moved_files.hpp"
-#include "sim/scenario/parse.hpp"
 #include "sim/scenario/program_files.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/world/registry.hpp"
@@ -68,7 +68,7 @@ void add_folders_after_move(Json& scenario, const std::string& file) {
     for (fs::path& one : with_fewer_steps_up(folder)) nearer.push_back(std::move(one));
   }
   if (nearer.empty()) return;
-  const std::vector<NamedFile> files = programs_table.files(parse_scenario(file, scenario.dump()));
+  const std::vector<NamedFile> files = programs_table.files(read_generated(file, scenario));
   for (const fs::path& folder : nearer) {
     const auto is_there = [&](const NamedFile& one) {
       return full_path(one.path) == full_path(fs::path(file).parent_path() / folder / one.written);

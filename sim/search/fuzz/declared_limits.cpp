@@ -5,6 +5,7 @@
 #include "sim/hosted/declared_limits.hpp"
 #include "sim/scenario/fault_limits.hpp"
 #include "sim/scenario/generated.hpp"
+#include "sim/scenario/read_draft.hpp"
 #include "sim/world/random_faults/stage.hpp"
 
 namespace lockstep::sim {
@@ -22,8 +23,8 @@ Json without_node_limits(Json scenario) {
   return scenario;
 }
 
-void fit_start_to_limits(Json& scenario) {
-  const Scenario parsed = read_generated("limited", without_node_limits(scenario));
+void fit_start_to_limits(Json& scenario, const DraftFaults& faults) {
+  const Scenario parsed = read_draft("limited", without_node_limits(scenario), faults);
   const auto limits = parse_without(scenario, {"down", "twins", "rounds", "adversary", "calm",
                                                "faults", "edits", "expect"})
                           .limits;
@@ -43,16 +44,21 @@ void fit_start_to_limits(Json& scenario) {
 
 }  // namespace
 
-Json with_declared_limits(Json scenario, const ProtocolFormat& format) {
-  if (format.definition == nullptr) return scenario;
+void add_declared_limits(Json& settings, const DraftFaults& faults, const ProtocolFormat& format) {
+  if (format.definition == nullptr) return;
   Json limits = hosted::declared_limits(format.definition->description());
-  if (limits.is_null()) return scenario;
-  if (scenario.contains("limits")) limits.update(scenario["limits"]);
-  scenario["limits"] = std::move(limits);
-  if (scenario.contains("down") || scenario.contains("twins") || scenario.contains("rounds") ||
-      scenario.contains("adversary"))
-    fit_start_to_limits(scenario);
-  return scenario;
+  if (limits.is_null()) return;
+  if (settings.contains("limits")) limits.update(settings["limits"]);
+  settings["limits"] = std::move(limits);
+  if (settings.contains("down") || settings.contains("twins") || settings.contains("rounds") ||
+      settings.contains("adversary"))
+    fit_start_to_limits(settings, faults);
+}
+
+Json with_declared_limits(Json scenario, const ProtocolFormat& format) {
+  Draft draft = draft_of(std::move(scenario));
+  add_declared_limits(draft.settings, draft.faults, format);
+  return written_scenario(std::move(draft));
 }
 
 }  // namespace lockstep::sim

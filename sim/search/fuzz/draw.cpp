@@ -5,9 +5,10 @@
 #include <string>
 
 #include "sim/scenario/fault_bound.hpp"
-#include "sim/scenario/generated.hpp"
 #include "sim/scenario/protocol_description.hpp"
+#include "sim/scenario/read_draft.hpp"
 #include "sim/search/fuzz/declared_limits.hpp"
+#include "sim/search/fuzz/draw_draft.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
 #include "sim/world/random_faults/owed.hpp"
 #include "sim/world/random_faults/sketch.hpp"
@@ -27,14 +28,14 @@ void draw_down(Sketch& sketch) {
   if (!down.empty()) sketch.scenario["down"] = down;
 }
 
-void draw_parts(Sketch& sketch, const Attacks& attacks) {
+void draw_parts(DraftSketch& sketch, const Attacks& attacks) {
   if (sketch.still) return;
   const bool treason = !attacks.chooses_culprits && survives_treason(attacks);
   if (treason && !has_culprits(sketch.stage) && !sketch.dice.one_in(4))
     draw_culprits(sketch.dice, sketch.stage);
   draw_down(sketch);
-  draw_faults(sketch, attacks);
-  if (attacks.draw_workload != nullptr) attacks.draw_workload(sketch);
+  draft_faults(sketch, attacks);
+  draft_workload(sketch, attacks);
 }
 
 // The liveness conditions of a hosted protocol are checked only once its clients are silent.
@@ -52,37 +53,37 @@ void end_hosted_workload(Sketch& sketch, const Scenario& parsed, Duration bound)
 
 // A protocol that bounds its clocks relies on them. Too small a safety margin shows only if some
 // clocks are at one limit and the others at the other limit, for as long as other faults strike.
-void draw_clocks_at_limits(Sketch& sketch, const Attacks& attacks) {
+void draw_clocks_at_limits(DraftSketch& sketch, const Attacks& attacks) {
   const auto& definition = sketch.stage.format->definition;
-  if (!definition || find_kind(attacks, "clock") == nullptr || sketch.calm <= Duration(0)) return;
+  if (!definition || find_kind(attacks, FaultType::clock->key) == nullptr ||
+      sketch.calm <= Duration(0))
+    return;
   const hosted::Fuzzing& limits = definition->description().fuzzing;
   const std::int64_t ppm = std::llround(limits.max_drift.value_or(0) * 1e6);
   const Duration skew = limits.max_skew.value_or(Duration(0));
   const Duration lead = std::min(skew, limits.max_jump.value_or(skew));
   if ((ppm == 0 && lead == Duration(0)) || sketch.dice.one_in(2)) return;
   const bool drifts = ppm > 0 && (lead == Duration(0) || sketch.dice.one_in(2));
-  Json faults = Json::array();
+  DraftFaults clocks;
   for (std::uint32_t n = 1; n <= sketch.stage.nodes; ++n) {
     const bool ahead = sketch.dice.one_in(2);
-    Json fault{{"at", "0 s"}, {"clock", {{"who", node_name(n)}}}};
-    if (drifts) {
-      fault["clock"]["drift"] = std::to_string(ahead ? ppm : -ppm) + " ppm";
-      fault["for"] = to_text(sketch.calm);
-    } else {
-      fault["clock"]["jump"] = to_text(lead);
-    }
-    if (drifts || ahead) faults.push_back(std::move(fault));
+    if (!drifts && !ahead) continue;
+    Parameters clock = Parameters().who(node_name(n));
+    drifts ? clock.with("drift", std::to_string(ahead ? ppm : -ppm) + " ppm")
+           : clock.with("jump", to_text(lead));
+    clocks.push_back(DraftFault::at(Duration(0), FaultType::clock, std::move(clock)));
+    if (drifts) clocks.back().set(FaultKey::length, sketch.calm);
   }
-  for (const Json& fault : sketch.scenario.value("faults", Json::array())) faults.push_back(fault);
-  sketch.scenario["faults"] = std::move(faults);
+  sketch.scenario["faults"] = Json::array();
+  sketch.faults.insert(sketch.faults.begin(), clocks.begin(), clocks.end());
 }
 
 // Nothing can happen if all nodes begin down and no fault starts one.
-void start_some_node(Sketch& sketch) {
+void start_some_node(DraftSketch& sketch) {
   Json& scenario = sketch.scenario;
   if (!scenario.contains("down") || scenario["down"].size() < sketch.stage.nodes) return;
-  for (const Json& fault : scenario.value("faults", Json::array())) {
-    if (fault.contains("restart") && fault.contains("at")) return;
+  for (const DraftFault& fault : sketch.faults) {
+    if (fault.is(FaultType::restart) && fault.has(FaultKey::at)) return;
   }
   scenario.erase("down");
 }
@@ -90,6 +91,10 @@ void start_some_node(Sketch& sketch) {
 }  // namespace
 
 void add_expectations(Sketch& sketch, const Attacks& attacks) {
+  through_draft(sketch, [&](DraftSketch& typed) { draft_expectations(typed, attacks); });
+}
+
+void draft_expectations(DraftSketch& sketch, const Attacks& attacks) {
   start_some_node(sketch);
   Json& scenario = sketch.scenario;
   const Duration beat = sketch.stage.beat;
@@ -97,8 +102,8 @@ void add_expectations(Sketch& sketch, const Attacks& attacks) {
   scenario["duration"] = to_text(sketch.calm + beat * 100);
   // A scenario that has its limits continues an earlier run, whose beginning must not change.
   if (!scenario.contains("limits")) draw_clocks_at_limits(sketch, attacks);
-  scenario = with_declared_limits(std::move(scenario), *sketch.stage.format);
-  const Scenario parsed = read_generated(drawn_name, scenario);
+  add_declared_limits(scenario, sketch.faults, *sketch.stage.format);
+  const Scenario parsed = read_draft(drawn_name, scenario, sketch.faults);
   const auto owed = sketch.owes ? recovery_owed_within(parsed) : std::nullopt;
   Json expect = Json::object();
   if (attacks.linearizable) expect["linearizable"] = !sketch.loses_writes;
@@ -128,7 +133,7 @@ void add_expectations(Sketch& sketch, const Attacks& attacks) {
   scenario["duration"] = to_text((waits ? faults_end : sketch.calm) + rest);
   if (owed && parsed.format->definition && parsed.workload.clients > 0)
     end_hosted_workload(sketch, parsed, *owed);
-  if (!expect.empty()) scenario["expect"] = expect;
+  if (!expect.empty()) scenario["expect"] = std::move(expect);
 }
 
 Json in_reading_order(Json scenario) {
@@ -151,6 +156,11 @@ Json in_reading_order(Json scenario) {
       moved.emplace_back(key, std::move(value));
   }
   return ordered;
+}
+
+Draft in_reading_order(Draft draft) {
+  draft.settings = in_reading_order(std::move(draft.settings));
+  return draft;
 }
 
 void draw_cluster(Sketch& sketch, const Protocol& protocol, std::uint64_t seed) {
@@ -186,12 +196,17 @@ Json draw_scenario(std::string_view protocol, std::uint64_t seed, Budget budget)
 }
 
 Json draw_scenario_for(const Protocol& protocol, std::uint64_t seed, Budget budget) {
-  Sketch sketch(mix_seed(seed, 0x66757A7A));  // unrelated to the run's own streams
+  return written_scenario(draft_scenario_for(protocol, seed, budget));
+}
+
+Draft draft_scenario_for(const Protocol& protocol, std::uint64_t seed, Budget budget) {
+  DraftSketch sketch(mix_seed(seed, 0x66757A7A));  // unrelated to the run's own streams
   sketch.owes = budget == Budget::majority && !sketch.dice.one_in(5);
   draw_cluster(sketch, protocol, seed);
+  sketch.take(draft_of(std::move(sketch.scenario)));  // the settings may bring their own faults
   draw_parts(sketch, *protocol.attacks);
-  add_expectations(sketch, *protocol.attacks);
-  return in_reading_order(std::move(sketch.scenario));
+  draft_expectations(sketch, *protocol.attacks);
+  return in_reading_order(sketch.release());
 }
 
 }  // namespace lockstep::sim

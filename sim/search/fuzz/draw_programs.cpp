@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "sim/scenario/fault_traits.hpp"
-#include "sim/scenario/parse.hpp"
+#include "sim/scenario/draft.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/search/fuzz/fault_model.hpp"
 #include "sim/world/random_faults/dice.hpp"
 #include "sim/world/registry.hpp"
@@ -81,16 +81,16 @@ class ProgramFaults {
     choose_kinds(seed);
   }
 
-  void add_to(Json& faults) {
+  void add_to(DraftFaults& faults) {
     const Duration span = window_.until - window_.from;
     const Duration wait = milliseconds(std::min<std::int64_t>(span.ns() / 8'000'000, 2000));
     const Duration margin = milliseconds(20);  // for the delay of a trigger, and for a sequel
     Duration now = window_.from;
     for (std::uint32_t count = 0; count < most_program_faults; ++count) {
-      const Kind& kind = *(count == 0 ? kinds_.front() : dice_.pick(kinds_));
+      const FaultType kind = count == 0 ? kinds_.front() : dice_.pick(kinds_);
       // The end of the run ends every fault, but does not carry out a sequel.
-      const bool may_overrun = window_.until == window_.end_of_round && kind.key != "clock" &&
-                               kind.key != "full_disk" && kind.key != "fail_sync";
+      const bool may_overrun = window_.until == window_.end_of_round && kind != FaultType::clock &&
+                               kind != FaultType::full_disk && kind != FaultType::fail_sync;
       const Duration left = window_.until - now - (may_overrun ? Duration(0) : wait + margin);
       if (left < span / 20) break;
       const Duration lasts = draw_length(left), slack = left - lasts;
@@ -106,23 +106,21 @@ class ProgramFaults {
   }
 
  private:
-  using Kind = FaultTraits;
-
   [[nodiscard]] static bool lists(const std::vector<std::string>& list, std::string_view name) {
     return std::find(list.begin(), list.end(), name) != list.end();
   }
 
   // The seed itself chooses the first kind, so that even a short campaign tries every kind.
   void choose_kinds(std::uint64_t seed) {
-    std::vector<const Kind*> allowed, turns;
+    std::vector<FaultType> allowed, turns;
     std::uint32_t rounds = 0;
-    for (const Kind& kind : fault_table()) {
-      if (lists(limits_.faults, kind.key)) allowed.push_back(&kind);
+    for (const FaultTraits& kind : fault_table()) {
+      if (lists(limits_.faults, kind.key)) allowed.emplace_back(kind);
       rounds = std::max(rounds, kind.in_programs.weight);
     }
-    std::ranges::sort(allowed, {}, [](const Kind* kind) { return kind->in_programs.turn; });
+    std::ranges::sort(allowed, {}, [](FaultType kind) { return kind->in_programs.turn; });
     for (std::uint32_t round = 0; round < rounds; ++round) {
-      for (const Kind* kind : allowed) {
+      for (const FaultType kind : allowed) {
         if (kind->in_programs.weight > round) turns.push_back(kind);
       }
     }
@@ -170,98 +168,116 @@ class ProgramFaults {
   }
 
   // A trigger waits for at most `wait`. Returns the victims as the action must name them.
-  Json draw_time(Json victims, Duration start, Duration wait, const Kind& kind, Json& fault) {
+  Json draw_time(Json victims, Duration start, Duration wait, FaultType kind, DraftFault& fault) {
     enum Aim : std::uint8_t { instant, sync, reply, crash_point };
-    const bool on_disk = kind.in_programs.hits_several;
+    const bool on_disk = kind->in_programs.hits_several;
     const bool can_wait = subject_of(*scenario_.format).shows_system_calls;
-    const bool ends_processes = kind.family == Kind::Family::crash;
+    const bool ends_processes = kind->family == FaultTraits::Family::crash;
     const auto aim = static_cast<Aim>(
         dice_.weighted({on_disk ? 2U : 4U, on_disk ? 2U : 1U, has_clients() ? 2U : 0U,
                         ends_processes && can_wait ? 2U : 0U}));
     if (aim == instant || !can_wait) {
-      fault["at"] = to_text(start);
+      fault = DraftFault::at(start);
       return victims;
     }
     const bool is_one = victims.is_string() && victims != "all";
     // The node that answers the clients need not be the one that has the write in its hands.
     const bool own_event = is_one && (aim != reply || dice_.one_in(2));
-    const std::string subject = own_event ? victims.get<std::string>() : "any";
-    fault["when"] =
-        subject + (aim == sync    ? " syncs"
-                   : aim == reply ? " replies"
-                                  : fmt::format(" reaches crash point {}", dice_.between(1, 6)));
-    fault["from"] = to_text(start);
-    fault["until"] = to_text(std::min(start + wait, window_.until));
+    const std::string event = aim == sync ? "syncs"
+                              : aim == reply
+                                  ? "replies"
+                                  : fmt::format("reaches crash point {}", dice_.between(1, 6));
+    fault = DraftFault::on({own_event ? victims.get<std::string>() : "any", event}, start);
+    fault.set(FaultKey::until, std::min(start + wait, window_.until));
     if (aim != crash_point && dice_.one_in(2))
-      fault["after"] = dice_.span(microseconds(20), milliseconds(5));
+      fault.set(FaultKey::after, dice_.duration(microseconds(20), milliseconds(5)));
     return own_event ? Json("it") : victims;
   }
 
   [[nodiscard]] bool has_clients() const { return scenario_.workload.clients > 0; }
 
   // Each client is on the victim's side, on the other side, or reaches both.
-  void draw_cut(const Json& victim, Json& fault) {
+  void draw_cut(const std::string& victim, DraftFault& fault) {
     enum Shape : std::uint8_t { split, one_way, one_link, from_clients };
     const std::uint32_t nodes = scenario_.nodes, among_nodes = nodes > 1 ? 1 : 0;
     const auto shape = static_cast<Shape>(dice_.weighted(
         {8 * among_nodes, 2 * among_nodes, nodes > 2 ? 1U : 0U, has_clients() || nodes == 1}));
     if (shape == one_way) {
-      fault["isolate"] = {{"who", victim}, {"way", dice_.pick({"in", "out"})}};
-      return;
+      return fault.set_action(FaultType::isolate,
+                              Parameters().who(victim).with("way", dice_.pick({"in", "out"})));
     }
-    if (shape == from_clients && !has_clients()) {
-      fault["isolate"] = victim;
-      return;
-    }
+    if (shape == from_clients && !has_clients())
+      return fault.set_action(FaultType::isolate, Parameters::only(victim));
     // "any" is a node that the fault has not named yet, so it also works beside "leader" and "it".
-    Json near = Json::array({victim}), far = Json::array();
-    if (shape != split) far.push_back(shape == one_link ? "any" : "clients");
+    Names near{victim}, far;
+    if (shape != split) far.emplace_back(shape == one_link ? "any" : "clients");
     if (shape == split) {
       const std::uint32_t more = lists(limits_.targets, "all") ? dice_.below(nodes / 2) : 0;
-      for (std::uint32_t n = 0; n < more; ++n) near.push_back("any");
+      for (std::uint32_t n = 0; n < more; ++n) near.emplace_back("any");
       const bool reach_both = has_clients() && dice_.one_in(3);
       for (std::uint32_t c = 1; c <= scenario_.workload.clients && !reach_both; ++c) {
         if (dice_.one_in(2)) near.push_back(fmt::format("c{}", c));
       }
-      for (std::uint32_t n = more + 1; n < nodes && reach_both; ++n) far.push_back("any");
-      if (!reach_both) far.push_back("rest");
+      for (std::uint32_t n = more + 1; n < nodes && reach_both; ++n) far.emplace_back("any");
+      if (!reach_both) far.emplace_back("rest");
     }
-    fault["partition"] = Json::array({near, far});
+    fault.set_action(FaultType::partition, Parameters::separating(FaultType::partition, near, far));
   }
 
-  void add(const Kind& kind, Duration start, Duration wait, Duration lasts, Json& faults) {
-    const std::string name(kind.key);
-    Json fault = Json::object(), sequel;
-    const Json victims = draw_victims(kind.in_programs.hits_several);
-    const Json who = draw_time(victims, start, wait, kind, fault);
-    if (name == "partition") {
-      draw_cut(who, fault);
-    } else if (kind.targets == Kind::Targets::optional_ends) {
-      if (name != "delay") fault[name]["ratio"] = dice_.pick({"1/20", "1/5", "1/2"});
-      if (name == "delay" || name == "reorder")
-        fault[name]["by"] = dice_.span(milliseconds(10), seconds(1));
-      fault[name][dice_.pick({"from", "to"})] = who;
-    } else if (name == "torn") {
-      fault["crash"] = {{"who", who}, {"torn", true}};
-    } else if (name == "slow_disk") {
-      fault[name] = {{"who", who}, {"latency", dice_.span(milliseconds(10), seconds(1))}};
-    } else if (name == "clock") {
-      const Duration size = dice_.duration(milliseconds(100), seconds(120));
-      const Duration jump = dice_.one_in(2) ? size : size * -1;
-      fault[name] = {{"who", who}, {"jump", to_text(jump)}};
-      sequel = {{"after", to_text(lasts)}, {name, {{"who", "it"}, {"jump", to_text(jump * -1)}}}};
+  // The fault happens to a share of the messages from or to the victims, or delays all of them.
+  Parameters draw_burst(FaultType kind, const TargetList& who) {
+    Parameters burst;
+    if (kind->messages != FaultTraits::Messages::delayed)
+      burst.ratio(dice_.pick({"1/20", "1/5", "1/2"}));
+    if (kind->delays_messages()) burst.by(dice_.duration(milliseconds(10), seconds(1)));
+    return burst.at_end(dice_.pick({true, false}), who);
+  }
+
+  static DraftFault sequel_after(Duration delay, FaultType kind, Parameters parameters) {
+    DraftFault sequel;
+    sequel.set(FaultKey::after, delay);
+    sequel.set_action(kind, std::move(parameters));
+    return sequel;
+  }
+
+  void add(FaultType kind, Duration start, Duration wait, Duration lasts, DraftFaults& faults) {
+    DraftFault fault;
+    const TargetList who(
+        draw_time(draw_victims(kind->in_programs.hits_several), start, wait, kind, fault));
+    if (kind == FaultType::clock) return add_clock_jump(std::move(fault), who, lasts, faults);
+    if (kind == FaultType::partition) {
+      draw_cut(who.json().get<std::string>(), fault);
+    } else if (kind->targets == FaultTraits::Targets::optional_ends) {
+      fault.set_action(kind, draw_burst(kind, who));
+    } else if (kind->targets == FaultTraits::Targets::ends) {
+      fault.set_action(kind, Parameters::separating(kind, who, "rest"));
+    } else if (kind == FaultType::torn) {
+      fault.set_action(FaultType::crash, Parameters().who(who).with("torn", true));
+    } else if (kind == FaultType::slow_disk) {
+      fault.set_action(kind,
+                       Parameters().who(who).latency(dice_.duration(milliseconds(10), seconds(1))));
     } else {
-      fault[name] = who;
+      fault.set_action(kind, Parameters::only(who));
     }
-    if (name != "clock") fault["for"] = to_text(lasts);
-    // After a full disk, a correct server may refuse writes until its operator restarts it.
-    if (name == "full_disk" && lists(limits_.faults, "kill"))
-      sequel = {{"after", to_text(lasts + milliseconds(1))}, {"kill", "it"}, {"for", "10 ms"}};
-    // Only a power failure shows what a failed sync has dropped.
-    if (name == "fail_sync" && lists(limits_.faults, "crash"))
-      sequel = {{"after", to_text(lasts + milliseconds(1))}, {"crash", "it"}, {"for", "10 ms"}};
+    fault.set(FaultKey::length, lasts);
     faults.push_back(std::move(fault));
-    if (!sequel.is_null()) faults.push_back(std::move(sequel));
+    // After a full disk, a correct server may refuse writes until its operator restarts it. Only a
+    // power failure shows what a failed sync has dropped.
+    if (kind != FaultType::full_disk && kind != FaultType::fail_sync) return;
+    const FaultType outage = kind == FaultType::full_disk ? FaultType::kill : FaultType::crash;
+    if (!lists(limits_.faults, outage->key)) return;
+    faults.push_back(sequel_after(lasts + milliseconds(1), outage, Parameters::only("it")));
+    faults.back().set(FaultKey::length, milliseconds(10));
+  }
+
+  void add_clock_jump(DraftFault fault, const TargetList& who, Duration lasts,
+                      DraftFaults& faults) {
+    const Duration size = dice_.duration(milliseconds(100), seconds(120));
+    const Duration jump = dice_.one_in(2) ? size : size * -1;
+    fault.set_action(FaultType::clock, Parameters().who(who).with("jump", to_text(jump)));
+    faults.push_back(std::move(fault));
+    faults.push_back(sequel_after(lasts, FaultType::clock,
+                                  Parameters().who("it").with("jump", to_text(jump * -1))));
   }
 
   const Scenario& scenario_;
@@ -269,18 +285,19 @@ class ProgramFaults {
   const FaultWindow window_;
   Dice& dice_;
   const std::uint32_t long_quarters_;  // the share of long faults in this run
-  std::vector<const Kind*> kinds_;
+  std::vector<FaultType> kinds_;
 };
 
 }  // namespace
 
-Json late_starts(const Json& base) {
-  Json starts = Json::array();
-  if (!base.contains("down")) return starts;
-  for (const Json& fault : base.value("faults", Json::array())) {
-    if (fault.contains("restart") && fault.contains("at")) starts.push_back(fault);
-  }
-  return starts;
+Json with_only_late_starts(Json scenario) {
+  Draft draft = draft_of(std::move(scenario));
+  std::erase_if(draft.faults, [&](const DraftFault& fault) {
+    return !draft.settings.contains("down") || !fault.is(FaultType::restart) ||
+           !fault.has(FaultKey::at);
+  });
+  draft.settings["faults"] = Json::array();
+  return written_scenario(std::move(draft));
 }
 
 Json without_particulars(Json scenario) {
@@ -291,37 +308,38 @@ Json without_particulars(Json scenario) {
   return scenario;
 }
 
-Json draw_program_faults(const Json& base, const std::string& file, std::uint64_t seed,
-                         Budget budget) {
+ProgramScenarios::ProgramScenarios(const Json& base, const std::string& file)
+    : base_(with_only_late_starts(without_particulars(base))),
+      parsed_(read_generated(file, base_)),
+      limits_(fuzz_limits_of(FaultModel(protocol_named(parsed_.protocol), base, file), parsed_)) {}
+
+Json ProgramScenarios::draw(std::uint64_t seed, Budget budget) const {
   Dice dice(mix_seed(seed, 0x70726F67));
-  Json scenario = without_particulars(base);
-  scenario["faults"] = late_starts(base);
-  const Scenario parsed = parse_scenario(file, scenario.dump());
-  scenario["title"] = fmt::format("Seed {} of a campaign: {}", seed, parsed.title);
+  Draft draft = draft_of(base_);
+  Json& scenario = draft.settings;
+  scenario["title"] = fmt::format("Seed {} of a campaign: {}", seed, parsed_.title);
   scenario["seed"] = seed;
   // No fault can strike during a sync that takes no time.
   const char* const latency =
       dice.pick({"uniform 0.2..1 ms", "uniform 1..4 ms", "uniform 4..12 ms"});
-  if (subject_of(base).shows_system_calls &&
+  if (subject_of(base_).shows_system_calls &&
       !scenario.contains(Json::json_pointer("/disk/latency")))
     scenario["disk"]["latency"] = latency;
-  const FuzzLimits limits =
-      fuzz_limits_of(FaultModel(protocol_named(parsed.protocol), base, file), parsed);
-  const auto rounds = rounds_of(base, parsed.duration);
+  const auto rounds = rounds_of(base_, parsed_.duration);
   std::uint64_t turn = (seed - 1) * rounds.size();
   for (const auto& [start, end] : rounds) {
-    const FaultWindow window = fault_window_of(parsed, limits, start, end);
-    ProgramFaults(parsed, limits, window, ++turn, dice).add_to(scenario["faults"]);
+    const FaultWindow window = fault_window_of(parsed_, limits_, start, end);
+    ProgramFaults(parsed_, limits_, window, ++turn, dice).add_to(draft.faults);
   }
   if (budget == Budget::none && scenario.contains("expect"))
     scenario["expect"].erase("recovers_within");
-  return scenario;
+  return written_scenario(std::move(draft));
 }
 
 std::string forbidden_fault(const Json& scenario, const Json& base) {
   const Protocol& protocol = protocol_named(base.value("protocol", ""));
   const Json only_kinds{{"fuzz", {{"faults", FaultModel(protocol, base).kinds()}}}};
-  const auto excesses = FaultModel(protocol, only_kinds).excesses(scenario);
+  const auto excesses = FaultModel(protocol, only_kinds).excesses(scenario, faults_in(scenario));
   for (const std::string& kind : faults_of_programs(protocol.format)) {
     if (excesses.contains(kind)) return kind;
   }

@@ -9,6 +9,8 @@
 #include <string>
 
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/fuzz_limits.hpp"
+#include "sim/scenario/scenario.hpp"
 #include "sim/search/fuzz/draw.hpp"
 
 namespace lockstep::sim {
@@ -16,13 +18,22 @@ namespace lockstep::sim {
 // Removes what describes one particular run, such as its assertions, and the key `fuzz`.
 [[nodiscard]] Json without_particulars(Json scenario);
 
-// The faults of `base` that a campaign keeps: those that start the nodes in `down`.
-[[nodiscard]] Json late_starts(const Json& base);
+// Keeps only the faults that a campaign keeps: those that start the nodes in `down`.
+[[nodiscard]] Json with_only_late_starts(Json scenario);
 
-// `base` with another seed and other faults. Throws ScenarioError, which names `file`, if the
-// scenario leaves no time for faults.
-[[nodiscard]] Json draw_program_faults(const Json& base, const std::string& file,
-                                       std::uint64_t seed, Budget budget);
+// Both functions throw ScenarioError, which names `file`.
+class ProgramScenarios {
+ public:
+  ProgramScenarios(const Json& base, const std::string& file);
+
+  // `base` with another seed and other faults. Fails if the scenario leaves no time for faults.
+  [[nodiscard]] Json draw(std::uint64_t seed, Budget budget) const;
+
+ private:
+  Json base_;
+  Scenario parsed_;
+  FuzzLimits limits_;
+};
 
 // A kind of fault in `scenario` that the key `fuzz` of `base` does not allow; empty if none.
 [[nodiscard]] std::string forbidden_fault(const Json& scenario, const Json& base);

@@ -8,7 +8,6 @@
 
 #include "sim/scenario/byzantine_declaration.hpp"
 #include "sim/scenario/fault_bound.hpp"
-#include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/search/fuzz/declared_limits.hpp"
@@ -19,25 +18,20 @@ namespace lockstep::sim {
 namespace {
 
 // The keys of `network` that disturb all links from the start, with their kinds of fault.
-constexpr std::pair<const char*, const char*> network_noise[] = {{"loss", "lose"},
-                                                                 {"duplicate", "duplicate"},
-                                                                 {"duplicate_by", "duplicate"},
-                                                                 {"reorder", "reorder"},
-                                                                 {"reorder_by", "reorder"}};
+constexpr std::pair<const char*, const FaultType*> network_noise[] = {
+    {"loss", &FaultType::lose},
+    {"duplicate", &FaultType::duplicate},
+    {"duplicate_by", &FaultType::duplicate},
+    {"reorder", &FaultType::reorder},
+    {"reorder_by", &FaultType::reorder}};
 
 bool ends_faults(std::string_view action) { return fault_traits(action).is_remedy(); }
-bool follows_previous_fault(const Json& fault) {
-  return fault.contains("after") && !fault.contains("when");
-}
+bool is_fired_timer(const DraftFault& fault) { return fault.name() == "fire"; }
 // Such a restart is the first start of the nodes in `down`.
-bool is_first_start(const Json& fault) {
-  return fault.contains("restart") && fault.value("at", "") == "0 s";
+bool is_first_start(const DraftFault& fault) {
+  return fault.is(FaultType::restart) && fault.time(FaultKey::at) == Duration(0);
 }
-
-// A random duration counts as `otherwise`.
-Duration written_duration(const Json& object, const char* key, Duration otherwise) {
-  return parse_duration(object.value(key, "")).value_or(otherwise);
-}
+std::string key_text(FaultType type) { return std::string(type->key); }
 
 const Json& list_under(const Json& scenario, const char* key) {
   static const Json none = Json::array();
@@ -73,8 +67,10 @@ FaultModel::FaultModel(const Protocol& protocol, const Json& scenario, const std
   allowed_ = written_.faults.empty() ? faults_of_programs(protocol.format) : written_.faults;
   if (!written_.faults.empty() || !runs_maelstrom(protocol.format)) return;
   // Maelstrom itself tests only partitions. The scenario's own faults show what else is promised.
-  std::set<std::string> promised{"partition"};
-  for (const Json& fault : list_under(scenario, "faults")) promised.insert(action_of(fault));
+  std::set<std::string> promised{key_text(FaultType::partition)};
+  for (const DraftFault& fault : faults_in(scenario)) {
+    if (disturbs(fault)) promised.emplace(fault.name());
+  }
   std::erase_if(allowed_, [&](const std::string& kind) { return !promised.contains(kind); });
 }
 
@@ -83,7 +79,8 @@ void FaultModel::narrow(const std::string& file) {
   const bool forges = declares_forged_senders(format);
   for (const std::string& kind : written_.faults) {
     // A declaration may list `slow_disk` although the protocol has no disk.
-    if (allows(kind) || (kind == "forge" && forges) || (kind == "slow_disk" && !format.has_records))
+    if (allows(kind) || (kind == "forge" && forges) ||
+        (kind == FaultType::slow_disk->key && !format.has_records))
       continue;
     throw ScenarioError(file, {}, "fuzz.faults",
                         fmt::format("{} does not declare that it tolerates {}; add the fault to "
@@ -107,7 +104,8 @@ std::vector<std::string> FaultModel::kinds() const {
 }
 
 bool FaultModel::allows(std::string_view kind) const {
-  return std::ranges::count(allowed_, kind) > 0 || (kind == "restart" && !declared_.attacks);
+  return std::ranges::count(allowed_, kind) > 0 ||
+         (kind == FaultType::restart->key && !declared_.attacks);
 }
 
 bool FaultModel::excludes(std::string_view kind) const {
@@ -122,34 +120,32 @@ bool FaultModel::has_window() const {
   return written_.from > Duration(0) || written_.until || written_.longest;
 }
 
-std::string FaultModel::action_of(const Json& fault) const {
-  for (const auto& [key, value] : fault.items()) {
-    const FaultSpec* const spec = find_fault_spec(key);
-    if (spec != nullptr && !fault_traits(key).disturbs()) break;
-    const bool may_be_request = spec == nullptr ? key == "fire" : spec->yields_to_request;
-    if (may_be_request && std::ranges::count(declared_.format.verbs, key) > 0) continue;
-    if (spec != nullptr || key == "fire" || (key == "kill" && !declared_.attacks)) return key;
-  }
-  return {};
+bool FaultModel::disturbs(const DraftFault& fault) const {
+  const FaultSpec* const spec = find_fault_spec(fault.name());
+  if (spec != nullptr && !fault.type()->disturbs()) return false;
+  const bool may_be_request = spec == nullptr ? is_fired_timer(fault) : spec->yields_to_request;
+  if (may_be_request && std::ranges::count(declared_.format.verbs, fault.name()) > 0) return false;
+  return spec != nullptr || is_fired_timer(fault) ||
+         (fault.is(FaultType::kill) && !declared_.attacks);
 }
 
-std::string FaultModel::kind_of(const Json& fault, const std::string& action) const {
-  if (action == "fire") return "clock";
+FaultType FaultModel::kind_of(const DraftFault& fault) const {
+  if (is_fired_timer(fault)) return FaultType::clock;
   if (declared_.attacks) {
-    const bool is_slow_write = action == "stall_disk" && fault.contains("for") && !allows(action);
-    return is_slow_write && allows("slow_disk") ? "slow_disk" : action;
+    const bool is_slow_write =
+        fault.is(FaultType::stall_disk) && fault.has(FaultKey::length) && !allows(fault.type());
+    return is_slow_write && allows(FaultType::slow_disk) ? FaultType::slow_disk : fault.type();
   }
-  if (fault_traits(action).is_cut) return "partition";
-  return fault[action].contains("torn") ? "torn" : action;
+  if (fault.type()->is_cut) return FaultType::partition;
+  return fault.parameters().contains("torn") ? FaultType::torn : fault.type();
 }
 
-auto FaultModel::strikes_after(Strikes previous, const Json& fault) -> Strikes {
-  const Json& timing = fault.contains("random") ? fault["random"] : fault;
-  const bool once = fault.contains("at");
-  Strikes own{written_duration(timing, once ? "at" : "from", written_duration(fault, "every", {})),
-              written_duration(timing, once ? "at" : "until", longest_duration)};
-  if (follows_previous_fault(fault)) own = previous;
-  const Duration delay = written_duration(fault, "after", {});
+auto FaultModel::strikes_after(Strikes previous, const DraftFault& fault) -> Strikes {
+  const bool once = fault.has(FaultKey::at);
+  Strikes own{fault.time_or(once ? FaultKey::at : FaultKey::from, fault.time_or(FaultKey::every)),
+              fault.time_or(once ? FaultKey::at : FaultKey::until, longest_duration)};
+  if (fault.is_sequel()) own = previous;
+  const Duration delay = fault.time_or(FaultKey::after);
   return {std::min(own.first + delay, longest_duration),
           std::min(own.last + delay, longest_duration)};
 }
@@ -159,54 +155,46 @@ Duration FaultModel::time_left(Strikes strikes) const {
   return written_.until ? std::min(longest, *written_.until - strikes.last) : longest;
 }
 
-bool FaultModel::is_in_window(const Json& fault, const std::string& action, Strikes strikes) const {
+bool FaultModel::is_in_window(const DraftFault& fault, Strikes strikes) const {
   if (written_.from > strikes.first) return false;
   if (!written_.until && !written_.longest) return true;
-  if (fault[action].contains("again")) return false;
+  if (fault.parameters().contains("again")) return false;
   // A crash of a node that must not restart cannot end, so only its start counts.
-  const FaultSpec* const spec = find_fault_spec(action);
-  const bool is_instant = action == "fire" || (spec != nullptr && spec->lasts == Lasts::no) ||
-                          (action == "clock" && !fault[action].contains("drift")) ||
-                          (action == "crash" && !allows("restart"));
-  return written_duration(fault, "for", is_instant ? Duration(0) : longest_duration) <=
+  const FaultSpec* const spec = find_fault_spec(fault.name());
+  const bool is_instant = is_fired_timer(fault) || (spec != nullptr && spec->lasts == Lasts::no) ||
+                          (fault.is(FaultType::clock) && !fault.parameters().contains("drift")) ||
+                          (fault.is(FaultType::crash) && !allows(FaultType::restart));
+  return fault.time_or(FaultKey::length, is_instant ? Duration(0) : longest_duration) <=
          time_left(strikes);
 }
 
-bool FaultModel::are_targets(const Json& who, const Json& fault) const {
-  if (who.is_array())
-    return std::all_of(who.begin(), who.end(), [&](auto& one) { return are_targets(one, fault); });
-  if (!who.is_string()) return false;
-  std::string name = who.get<std::string>();
-  if (name == "it") {
-    if (follows_previous_fault(fault)) return true;
-    const std::string event = fault.value("when", "");
-    name = event.substr(0, event.find(' '));
-  }
-  return std::ranges::count(written_.targets, name) > 0 || parse_numbered_range(name, 'c');
+bool FaultModel::is_target(const std::string& name, const DraftFault& fault) const {
+  if (name == "it" && fault.is_sequel()) return true;
+  const std::string& meant = name == "it" ? fault.trigger().subject : name;
+  return std::ranges::count(written_.targets, meant) > 0 || parse_numbered_range(meant, 'c');
 }
 
 // Each link that a fault disturbs must have a target at one of its ends.
-bool FaultModel::hits_only_targets(const Json& fault, const std::string& action) const {
+bool FaultModel::hits_only_targets(const DraftFault& fault) const {
   if (!has_targets()) return true;
-  const Json& value = fault[action];
-  if (fault_traits(action).targets == FaultTraits::Targets::groups) {
-    return std::count_if(value.begin(), value.end(),
-                         [&](const Json& group) { return !are_targets(group, fault); }) <= 1;
-  }
-  if (!value.is_object()) return are_targets(value, fault);
-  const auto has = [&](const char* key) { return are_targets(value.value(key, Json()), fault); };
-  return has("who") || has("from") || has("to");
+  const std::vector<Names> lists = fault.targets();
+  const auto fitting = std::ranges::count_if(lists, [&](const Names& names) {
+    return std::ranges::all_of(names, [&](const auto& name) { return is_target(name, fault); });
+  });
+  const bool has_groups = fault.type()->targets == FaultTraits::Targets::groups;
+  return fitting >= (has_groups ? std::ssize(lists) - 1 : 1);
 }
 
-std::string FaultModel::objection_to(const Json& fault, Strikes strikes) const {
-  const bool restarts = (fault.contains("restart") && !is_first_start(fault)) ||
-                        (fault.contains("crash") && fault.contains("for") && allows("crash"));
-  if (restarts && !allows("restart")) return "restart";
-  const std::string action = action_of(fault);
-  if (action.empty()) return {};
-  if (std::string kind = kind_of(fault, action); !allows(kind)) return kind;
-  if (!hits_only_targets(fault, action)) return action + " outside fuzz.targets";
-  if (!is_in_window(fault, action, strikes)) return action + " outside the times of fuzz";
+std::string FaultModel::objection_to(const DraftFault& fault, Strikes strikes) const {
+  const bool restarts =
+      (fault.is(FaultType::restart) && !is_first_start(fault)) ||
+      (fault.is(FaultType::crash) && fault.has(FaultKey::length) && allows(FaultType::crash));
+  if (restarts && !allows(FaultType::restart)) return key_text(FaultType::restart);
+  if (!disturbs(fault)) return {};
+  if (const FaultType kind = kind_of(fault); !allows(kind)) return key_text(kind);
+  const std::string action(fault.name());
+  if (!hits_only_targets(fault)) return action + " outside fuzz.targets";
+  if (!is_in_window(fault, strikes)) return action + " outside the times of fuzz";
   return {};
 }
 
@@ -216,101 +204,110 @@ std::string FaultModel::objection_to_rounds(const Json& scenario) const {
       !scenario.contains("adversary"))
     return {};
   if (has_scope()) return "rounds";
-  if (scenario.contains("twins") && excludes("twins")) return "twins";
+  if (scenario.contains("twins") && excludes(FaultType::twins)) return key_text(FaultType::twins);
   const Json adversary = scenario.value("adversary", Json::object());
   const bool has_code = adversary.contains("code");
-  if ((adversary.contains("traitors") || has_code) && excludes("traitor")) return "traitor";
-  if ((adversary.contains("slow") || has_code) && excludes("delay")) return "delay";
+  if ((adversary.contains("traitors") || has_code) && excludes(FaultType::traitor))
+    return key_text(FaultType::traitor);
+  if ((adversary.contains("slow") || has_code) && excludes(FaultType::delay))
+    return key_text(FaultType::delay);
   const auto& byzantine = declared_.format.byzantine;
   const bool holds_back = byzantine && byzantine->reliable_links;
-  const char* const separation = holds_back ? "reorder" : "partition";
-  const std::pair<const char*, const char*> kinds[] = {
-      {"partition", separation}, {"phases", separation}, {"drop", holds_back ? "reorder" : "lose"},
-      {"changes", "traitor"},    {"crash", "crash"},     {"wipe", "crash"},
-      {"until_round", "reorder"}};
+  const FaultType separation = holds_back ? FaultType::reorder : FaultType::partition;
+  const std::pair<const char*, FaultType> kinds[] = {
+      {"partition", separation},
+      {"phases", separation},
+      {"drop", holds_back ? FaultType::reorder : FaultType::lose},
+      {"changes", FaultType::traitor},
+      {"crash", FaultType::crash},
+      {"wipe", FaultType::crash},
+      {"until_round", FaultType::reorder}};
   const bool may_separate = !byzantine || !declared_.attacks ||
                             tolerates_round_partitions(declared_.format, *declared_.attacks);
   for (const Json& round : list_under(scenario, "rounds")) {
     for (const auto& [key, kind] : kinds) {
-      if (round.contains(key) && excludes(kind)) return kind;
+      if (round.contains(key) && excludes(kind)) return key_text(kind);
     }
     if (!may_separate &&
         (round.contains("partition") || round.contains("phases") || round.contains("drop")))
-      return separation;
+      return key_text(separation);
   }
   return {};
 }
 
-std::set<std::string> FaultModel::excesses(const Json& scenario) const {
+std::set<std::string> FaultModel::excesses(const Json& settings, const DraftFaults& faults) const {
   if (allowed_.empty()) return {};  // the subject says nothing about its faults
-  std::set<std::string> found{objection_to_rounds(scenario)};
+  std::set<std::string> found{objection_to_rounds(settings)};
   Strikes strikes;
-  for (const Json& fault : list_under(scenario, "faults")) {
+  for (const DraftFault& fault : faults) {
     strikes = strikes_after(strikes, fault);
     found.insert(objection_to(fault, strikes));
   }
   found.erase("");
   if (!declared_.attacks) return found;
-  const Json network = scenario.value("network", Json::object());
-  if (!allows("reorder") && network.value("ordering", "") != "fifo")
+  const Json network = settings.value("network", Json::object());
+  if (!allows(FaultType::reorder) && network.value("ordering", "") != "fifo")
     found.insert("unordered links");
   for (const auto& [key, kind] : network_noise) {
-    if (network.contains(key) && (!allows(kind) || has_scope())) found.insert(kind);
+    if (network.contains(key) && (!allows(*kind) || has_scope())) found.insert(key_text(*kind));
   }
   return found;
 }
 
-void FaultModel::fit_to_scope(Json& fault, Strikes strikes) const {
-  const std::string action = action_of(fault);
-  if (action.empty()) return;
+void FaultModel::fit_to_scope(DraftFault& fault, Strikes strikes) const {
+  if (!disturbs(fault)) return;
   const Duration left = time_left(strikes);
-  if (fault.contains("for") && left >= milliseconds(1) &&
-      written_duration(fault, "for", longest_duration) > left)
-    fault["for"] = to_text(left);
-  const FaultTraits& traits = fault_traits(action);
-  if (hits_only_targets(fault, action) || traits.keeps_victims) return;
+  if (fault.has(FaultKey::length) && left >= milliseconds(1) &&
+      fault.time_or(FaultKey::length, longest_duration) > left)
+    fault.set(FaultKey::length, left);
+  const FaultType type = fault.type();
+  if (hits_only_targets(fault) || type->keeps_victims) return;
   Dice dice(static_cast<std::uint64_t>(strikes.first.ns()));
   const std::string& target = dice.pick(written_.targets);
-  Json& value = fault[action];
-  if (traits.targets == FaultTraits::Targets::groups) {
-    value = Json::array({Json::array({target}), Json::array({"rest"})});
-  } else if (!traits.has_ends()) {
-    (value.is_object() ? value["who"] : value) = target;
-  } else if (value.is_object()) {
+  const bool has_options = fault.parameters().is_object();
+  Parameters aimed(fault.parameters());
+  if (type->targets == FaultTraits::Targets::groups) {
+    aimed = Parameters::separating(type, Names{target}, Names{"rest"});
+  } else if (!type->has_ends() && !has_options) {
+    aimed = Parameters::only(target);
+  } else if (!type->has_ends()) {
+    aimed.who(target);
+  } else if (has_options) {
     const bool sends = dice.one_in(2);
-    value[sends ? "from" : "to"] = target;
-    value[sends ? "to" : "from"] = "rest";
+    aimed.at_end(sends, target).at_end(!sends, "rest");
   }
+  fault.set_action(fault.name(), std::move(aimed));
 }
 
-void FaultModel::confine_cluster(Json& scenario) const {
-  const Json& faults = list_under(scenario, "faults");
-  if ((!allows("crash") || has_scope()) &&
-      std::none_of(faults.begin(), faults.end(), is_first_start))
+void FaultModel::confine_cluster(Draft& draft) const {
+  Json& scenario = draft.settings;
+  if ((!allows(FaultType::crash) || has_scope()) &&
+      std::ranges::none_of(draft.faults, is_first_start))
     scenario.erase("down");
   Json network = scenario.value("network", Json::object());
   for (const auto& [key, kind] : network_noise) {
-    if (!allows(kind) || has_scope()) network.erase(key);
+    if (!allows(*kind) || has_scope()) network.erase(key);
   }
-  if (!allows("reorder")) {
+  if (!allows(FaultType::reorder)) {
     network.erase("duplicate_by");
     network["ordering"] = "fifo";
   }
   scenario["network"] = std::move(network);
 }
 
-Json FaultModel::confine(Json scenario, bool keeps_cluster) const {
-  scenario = with_declared_limits(std::move(scenario), declared_.format);
-  if (!is_narrowed()) return scenario;
-  if (!keeps_cluster) confine_cluster(scenario);
+void FaultModel::confine(Draft& draft, bool keeps_cluster) const {
+  Json& scenario = draft.settings;
+  add_declared_limits(scenario, draft.faults, declared_.format);
+  if (!is_narrowed()) return;
+  if (!keeps_cluster) confine_cluster(draft);
   if (!objection_to_rounds(scenario).empty()) {
     for (const char* key : {"twins", "rounds", "adversary"}) scenario.erase(key);
   }
-  Json kept = Json::array();
+  DraftFaults kept;
   Strikes strikes;
   bool is_kept = true;
-  for (Json fault : list_under(scenario, "faults")) {
-    if (!is_kept && follows_previous_fault(fault)) continue;
+  for (DraftFault& fault : draft.faults) {
+    if (!is_kept && fault.is_sequel()) continue;
     strikes = strikes_after(strikes, fault);
     fit_to_scope(fault, strikes);
     is_kept = objection_to(fault, strikes).empty();
@@ -318,8 +315,8 @@ Json FaultModel::confine(Json scenario, bool keeps_cluster) const {
   }
   // Whether a leader must stay depends on which links remain cut.
   if (has_targets() && scenario.contains("expect")) scenario["expect"].erase("steady");
-  scenario["faults"] = std::move(kept);
-  return scenario;
+  scenario["faults"] = Json::array();
+  draft.faults = std::move(kept);
 }
 
 }  // namespace lockstep::sim

@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/scenario/draft.hpp"
 #include "sim/scenario/fuzz_limits.hpp"
 #include "sim/world/protocol.hpp"
 
@@ -32,8 +33,10 @@ class FaultModel {
   // The tolerated kinds, without the actions that only end faults.
   [[nodiscard]] std::vector<std::string> kinds() const;
   [[nodiscard]] bool allows(std::string_view kind) const;
+  [[nodiscard]] bool allows(FaultType type) const { return allows(type->key); }
   // Whether the protocol tolerates the kind, but the key `fuzz` leaves it out.
   [[nodiscard]] bool excludes(std::string_view kind) const;
+  [[nodiscard]] bool excludes(FaultType type) const { return excludes(type->key); }
   [[nodiscard]] const FuzzLimits& written() const { return written_; }
   // Whether faults may hit only some nodes, or only at some times.
   [[nodiscard]] bool has_scope() const { return has_targets() || has_window(); }
@@ -41,13 +44,14 @@ class FaultModel {
   [[nodiscard]] bool is_narrowed() const { return narrowed_ || has_scope(); }
 
   // Each entry names one way in which the scenario exceeds the model, such as a kind of fault.
-  [[nodiscard]] std::set<std::string> excesses(const Json& scenario) const;
+  [[nodiscard]] std::set<std::string> excesses(const Json& settings,
+                                               const DraftFaults& faults) const;
   // The entry for the keys `rounds`, `twins` and `adversary`, or an empty string.
   [[nodiscard]] std::string objection_to_rounds(const Json& scenario) const;
   // Adds the declared limits. Redirects, shortens or removes the faults that the key `fuzz` does
   // not allow; the caller must then renew the liveness deadlines. `keeps_cluster` leaves `network`
   // and `down` alone, because a user has written them. A second call changes nothing.
-  [[nodiscard]] Json confine(Json scenario, bool keeps_cluster) const;
+  void confine(Draft& draft, bool keeps_cluster) const;
 
  private:
   // The earliest and the latest time at which a fault can strike.
@@ -58,19 +62,19 @@ class FaultModel {
   void narrow(const std::string& file);
   [[nodiscard]] bool has_targets() const;
   [[nodiscard]] bool has_window() const;
-  // Empty for a request, and for an action that only ends faults.
-  [[nodiscard]] std::string action_of(const Json& fault) const;
-  [[nodiscard]] std::string kind_of(const Json& fault, const std::string& action) const;
-  [[nodiscard]] static Strikes strikes_after(Strikes previous, const Json& fault);
+  // False for a request, and for an action that only ends faults.
+  [[nodiscard]] bool disturbs(const DraftFault& fault) const;
+  // The kind under which `fuzz.faults` and the protocol's declaration allow the fault.
+  [[nodiscard]] FaultType kind_of(const DraftFault& fault) const;
+  [[nodiscard]] static Strikes strikes_after(Strikes previous, const DraftFault& fault);
   [[nodiscard]] Duration time_left(Strikes strikes) const;
-  [[nodiscard]] bool is_in_window(const Json& fault, const std::string& action,
-                                  Strikes strikes) const;
-  [[nodiscard]] bool are_targets(const Json& who, const Json& fault) const;
-  [[nodiscard]] bool hits_only_targets(const Json& fault, const std::string& action) const;
+  [[nodiscard]] bool is_in_window(const DraftFault& fault, Strikes strikes) const;
+  [[nodiscard]] bool is_target(const std::string& name, const DraftFault& fault) const;
+  [[nodiscard]] bool hits_only_targets(const DraftFault& fault) const;
   // Returns an entry for excesses(), or an empty string.
-  [[nodiscard]] std::string objection_to(const Json& fault, Strikes strikes) const;
-  void fit_to_scope(Json& fault, Strikes strikes) const;
-  void confine_cluster(Json& scenario) const;
+  [[nodiscard]] std::string objection_to(const DraftFault& fault, Strikes strikes) const;
+  void fit_to_scope(DraftFault& fault, Strikes strikes) const;
+  void confine_cluster(Draft& draft) const;
 
   const Protocol& declared_;
   std::optional<Protocol> narrowed_;

@@ -1,4 +1,5 @@
-// A campaign runs the JSON of its generators directly, but a user repeats a finding from its file.
+// A campaign runs the drafts of its generators directly, but a user repeats a finding from its
+// file.
 #include <doctest/doctest.h>
 
 #include <cstdint>
@@ -7,7 +8,9 @@
 #include "core/base/random.hpp"
 #include "sim/scenario/generated.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/scenario/read_draft.hpp"
 #include "sim/search/fuzz/draw.hpp"
+#include "sim/search/fuzz/draw_draft.hpp"
 #include "sim/search/fuzz/pretty.hpp"
 #include "sim/search/guided/dense_scenario.hpp"
 #include "sim/search/twins/draw_rounds.hpp"
@@ -26,11 +29,15 @@ Outcome outcome_on_loop(const Scenario& scenario) {
   return outcome;
 }
 
-void check_saved_scenario(const Json& generated) {
-  const std::string file = pretty(generated);
+void check_saved_scenario(const Draft& draft) {
+  const Json written = written_scenario(draft);
+  const std::string file = pretty(written);
   CAPTURE(file);
-  const Scenario direct = read_generated("seed", generated);
-  CHECK(direct.resolved == generated.dump());  // only the way through the text indents it
+  CHECK(scenario_text(draft) == written.dump());
+  CHECK(scenario_text(draft_of(Json::parse(file, nullptr, true, true))) == written.dump());
+  const Scenario direct = read_draft("seed", draft);
+  // Only the way through the text would give it the faults.
+  CHECK(direct.resolved == draft.settings.dump());
   const Outcome first = outcome_on_loop(direct);
   const Outcome again = outcome_on_loop(parse_scenario("seed", file));
   CHECK(first.digest != 0);
@@ -51,9 +58,10 @@ TEST_CASE("the saved scenario of a broad run or a variation gives the same diges
     for (int run = 0; run < runs; ++run) {
       const std::uint64_t seed = random.below(1'000'000);
       const Budget budget = run % 4 == 0 ? Budget::none : Budget::majority;
-      const Json broad = draw_by_any_method(protocol, seed, budget);
+      const Draft broad = draft_by_any_method(protocol, seed, budget);
       check_saved_scenario(broad);
-      if (run % 4 == 1) check_saved_scenario(draw_around(broad, seed, budget));
+      if (run % 4 == 1)
+        check_saved_scenario(Variations(written_scenario(broad)).draw(seed, budget));
     }
   }
   CHECK(protocols >= 13);
@@ -69,11 +77,11 @@ TEST_CASE("the saved scenario of a dense run or a walk gives the same digest as 
     for (int run = 0; run < 12; ++run) {
       guided::Recipe recipe{dice.below(1'000'000), run % 2 == 0 ? Method::dense : Method::epochs};
       recipe.pace = recipe.timeout = milliseconds(20);
-      const Json dense = guided::draw_dense(protocol, recipe, strategies, Budget::majority);
+      const Draft dense = guided::draw_dense(protocol, recipe, strategies, Budget::majority);
       check_saved_scenario(dense);
 
       recipe.method = Method::continued;
-      recipe.parent = dense.dump();
+      recipe.parent = scenario_text(dense);
       recipe.branch.at = milliseconds(10);
       check_saved_scenario(guided::draw_dense(protocol, recipe, strategies, Budget::majority));
 
@@ -82,7 +90,7 @@ TEST_CASE("the saved scenario of a dense run or a walk gives the same digest as 
         return generate(seed);
       };
       const walk::Task task{protocol, recipe, strategies, Budget::majority, draw, true};
-      check_saved_scenario(walk::perform(task, {}).scenario);
+      check_saved_scenario(walk::perform(task, {}).scenario.value());
     }
   }
 }
@@ -110,6 +118,7 @@ TEST_CASE("a generated scenario has the same errors and shared values as its tex
     CAPTURE(direct);
     CHECK(direct.find(one.second) != std::string::npos);
     CHECK(direct == error_of([&] { return parse_scenario("seed", json.dump()); }));
+    CHECK(direct == error_of([&] { return read_draft("seed", draft_of(json)); }));
   }
 }
 

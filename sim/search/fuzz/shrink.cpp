@@ -7,7 +7,8 @@
 #include <string>
 #include <utility>
 
-#include "sim/scenario/parse.hpp"
+#include "sim/scenario/draft.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/scenario/write_json.hpp"
 #include "sim/search/fuzz/shrink_care.hpp"
 #include "sim/search/fuzz/shrink_edits.hpp"
@@ -234,7 +235,7 @@ class Shrinker {
   [[nodiscard]] bool is_sensible(const Json& candidate) const {
     if (recovery_ && cuts_off_episode(candidate)) return false;
     try {
-      (void)parse_scenario("candidate", write_json(candidate));
+      (void)read_generated("candidate", candidate);
       return true;
     } catch (const ScenarioError&) {
       return false;  // for example, the workload would start after the end
@@ -392,14 +393,12 @@ Json stripped(Json scenario, const RunEnd& end) {
   if (scenario.contains("calm") && end.rule != "progress")
     scenario["calm"].erase("progress_within");
   // A longer or shorter run is not a longer or shorter phase of faults.
-  if (scenario.contains("faults")) {
-    for (Json& fault : scenario["faults"]) {
-      const Json duration = scenario.value("duration", "10 s");
-      if (fault.contains("every") && !fault.contains("until")) fault["until"] = duration;
-      if (fault.contains("random") && !fault["random"].contains("until"))
-        fault["random"]["until"] = duration;
-    }
+  Draft draft = draft_of(std::move(scenario));
+  for (DraftFault& fault : draft.faults) {
+    if ((fault.has(FaultKey::every) || fault.has(FaultKey::random)) && !fault.has(FaultKey::until))
+      fault.set_written(FaultKey::until, draft.settings.value("duration", "10 s"));
   }
+  scenario = written_scenario(std::move(draft));
   Json expect = Json::object();
   const Json before = scenario.value("expect", Json::object());
   if (end.rule == "linearizability") expect["linearizable"] = true;

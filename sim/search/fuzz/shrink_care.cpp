@@ -2,8 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/scenario/parse.hpp"
-#include "sim/scenario/write_json.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/search/fuzz/shrink.hpp"
 #include "sim/world/random_faults/owed.hpp"
 #include "sim/world/registry.hpp"
@@ -16,7 +15,7 @@ void claim_what_is_owed(Json& scenario, Json like) {
   try {
     like["duration"] = "1000 h";
     like["until"]["recovered_for"] = "1 s";  // otherwise the history would be refused as too long
-    const Scenario parsed = parse_scenario("shrunk", write_json(like));
+    const Scenario parsed = read_generated("shrunk", like);
     const auto owed = owed_within(parsed);
     if (!owed) return;
     const auto up = [](Duration d) { return seconds(d.ns() / 1'000'000'000 + 1); };
@@ -34,7 +33,7 @@ void claim_what_is_owed(Json& scenario, Json like) {
 
 bool enough_is_left(const Json& scenario) {
   try {
-    return leaves_enough(parse_scenario("shrunk", write_json(scenario)));
+    return leaves_enough(read_generated("shrunk", scenario));
   } catch (const ScenarioError&) {
     return false;
   }
@@ -55,7 +54,7 @@ bool is_judged_after_recovery(const RuleSpec& rule) {
 
 bool claims_what_is_owed(const Json& scenario) {
   try {
-    const Scenario parsed = parse_scenario("shrunk", write_json(scenario));
+    const Scenario parsed = read_generated("shrunk", scenario);
     const auto& claimed = parsed.expect.recovers_within;
     if (!claimed) return true;
     const auto owed = owed_within(parsed);

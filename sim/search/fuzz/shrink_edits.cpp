@@ -4,6 +4,7 @@
 #include <string>
 
 #include "core/base/time.hpp"
+#include "sim/scenario/draft.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/world/subject.hpp"
 
@@ -81,26 +82,28 @@ void rename_in_rounds(Json& scenario, char letter, std::uint32_t number) {
 }
 
 // "n3 sends vote". False if the trigger waits for the node that is gone.
-bool rename_in_trigger(Json& fault, char letter, std::uint32_t number) {
-  const std::string when = fault.value("when", "");
-  const std::size_t space = when.find(' ');
-  if (space == std::string::npos) return true;
-  const auto name = renamed(when.substr(0, space), letter, number);
-  if (name) fault["when"] = name->get<std::string>() + when.substr(space);
+bool rename_in_trigger(DraftFault& fault, char letter, std::uint32_t number) {
+  const DraftTrigger& trigger = fault.trigger();
+  const auto name = renamed(trigger.subject, letter, number);
+  if (name && *name != trigger.subject)
+    fault.set_trigger({name->get<std::string>(), trigger.event});
   return name.has_value();
 }
 
 void rename_in_faults(Json& scenario, char letter, std::uint32_t number) {
   rename_in_rounds(scenario, letter, number);
-  if (!scenario.contains("faults")) return;
-  Json kept = Json::array();
-  for (Json fault : scenario["faults"]) {
-    if (!rename_in(fault, letter, number) || !rename_in_trigger(fault, letter, number)) continue;
+  Draft draft = draft_of(std::move(scenario));
+  DraftFaults kept;
+  for (DraftFault& fault : draft.faults) {
+    if (!rename_in(fault.edit_parameters(), letter, number) ||
+        !rename_in_trigger(fault, letter, number))
+      continue;
     // A partition of one group is none.
-    if (fault.contains("partition") && fault["partition"].size() < 2) continue;
+    if (fault.type()->targets == FaultTraits::Targets::groups && fault.parameters().size() < 2)
+      continue;
     kept.push_back(std::move(fault));
   }
-  scenario["faults"] = std::move(kept);
+  scenario = written_scenario({std::move(draft.settings), std::move(kept)});
 }
 
 void rename_in_setup(Json& scenario, std::uint32_t number) {
@@ -164,26 +167,26 @@ void add_shorter_past(const Json& scenario, Candidates& out) {
   }
 }
 
-// What would strike or be asked after the end is not part of it.
-void end_list(Json& scenario, const char* list, Duration end) {
-  const Json::json_pointer place(list);
-  if (!scenario.contains(place)) return;
-  const auto before_end = [&](const Json& item, const char* key) {
-    const auto at = parse_duration(item.value(key, "0 s"));
-    return at && *at < end;
+// What would strike after the end is not part of it.
+DraftFaults faults_before(DraftFaults faults, Duration end) {
+  const auto is_late = [&](const DraftFault& fault, FaultKey key) {
+    return fault.has(key) && fault.time_or(key, end) >= end;
   };
-  Json kept = Json::array();
-  for (Json item : scenario[place]) {
-    if (!before_end(item, "at") || !before_end(item, "from")) continue;
-    if (item.contains("until") && !before_end(item, "until")) item["until"] = to_text(end);
-    if (item.contains("random")) {
-      Json& window = item["random"];
-      if (!before_end(window, "from")) continue;
-      if (window.contains("until") && !before_end(window, "until")) window["until"] = to_text(end);
-    }
-    kept.push_back(std::move(item));
+  std::erase_if(faults, [&](const DraftFault& fault) {
+    return is_late(fault, FaultKey::at) || is_late(fault, FaultKey::from);
+  });
+  for (DraftFault& fault : faults) {
+    if (is_late(fault, FaultKey::until)) fault.set(FaultKey::until, end);
   }
-  scenario[place] = std::move(kept);
+  return faults;
+}
+
+void end_script(Json& scenario, Duration end) {
+  const Json::json_pointer place = script_place(scenario);
+  if (!scenario.contains(place) || !scenario[place].is_array()) return;
+  std::erase_if(scenario[place].get_ref<Json::array_t&>(), [&](const Json& line) {
+    return parse_duration(line.value("at", "0 s")).value_or(end) >= end;
+  });
 }
 
 }  // namespace
@@ -284,12 +287,12 @@ Candidates shorter(const Json& scenario, const std::optional<Instant>& broke) {
   Candidates out;
   const auto before = parse_duration(scenario.value("duration", "10 s"));
   if (!before) return out;
+  const DraftFaults faults = faults_in(scenario);
   const auto add = [&](Duration duration) {
     if (duration <= Duration(0) || duration >= *before) return;
-    out.push_back(scenario);
+    out.push_back(with_faults(scenario, faults_before(faults, duration)));
     out.back()["duration"] = to_text(duration);
-    end_list(out.back(), "/faults", duration);
-    end_list(out.back(), script_place(scenario).to_string().c_str(), duration);
+    end_script(out.back(), duration);
   };
   if (broke) {
     for (const std::int64_t grain : {1'000'000'000, 100'000'000, 10'000'000, 1'000'000, 1})

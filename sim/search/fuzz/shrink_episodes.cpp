@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/check/first_contents.hpp"
-#include "sim/scenario/fault_traits.hpp"
+#include "sim/scenario/draft.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -26,32 +26,30 @@ Duration next_tenth(Duration time) { return tenth * (time.ns() / tenth.ns() + 1)
 
 // A fault, with the faults that follow it by `after` alone.
 struct Episode {
-  Json faults = Json::array();
+  DraftFaults faults;
   Duration start, end;  // the earliest start, and about the latest end
 };
 using Episodes = std::vector<Episode>;
 
 Episodes episodes_of(const Json& scenario) {
   Episodes episodes;
-  for (const Json& fault : scenario.value("faults", Json::array())) {
-    const Duration lasts = time_under(fault, "after") + time_under(fault, "for");
-    if (fault.contains("after") && !fault.contains("when")) {
+  for (DraftFault& fault : faults_in(scenario)) {
+    const Duration lasts = fault.time_or(FaultKey::after) + fault.time_or(FaultKey::length);
+    if (fault.is_sequel() && !episodes.empty()) {
       episodes.back().end = std::max(episodes.back().end, episodes.back().start + lasts);
     } else {
-      const Json window = fault.value("random", fault);
-      const Duration start = time_under(window, "at", time_under(window, "from"));
-      episodes.push_back({Json::array(), start, start + lasts});
+      episodes.push_back({{}, fault.start(), fault.start() + lasts});
     }
-    episodes.back().faults.push_back(fault);
+    episodes.back().faults.push_back(std::move(fault));
   }
   return episodes;
 }
 
-Json with_episodes(Json scenario, const Episodes& episodes) {
-  Json& faults = scenario["faults"] = Json::array();
+Json with_episodes(const Json& scenario, const Episodes& episodes) {
+  DraftFaults faults;
   for (const Episode& one : episodes)
     faults.insert(faults.end(), one.faults.begin(), one.faults.end());
-  return scenario;
+  return with_faults(scenario, std::move(faults));
 }
 
 const Json::json_pointer breaks_at("/config/breaks");
@@ -65,7 +63,13 @@ Json retimed(Json scenario, const std::function<Duration(Duration)>& moved) {
     }
   };
   scenario["duration"] = to_text(moved(length_of_run(scenario)));
-  for (Json& fault : scenario["faults"]) move(fault.contains("random") ? fault["random"] : fault);
+  DraftFaults faults = faults_in(scenario);
+  for (DraftFault& fault : faults) {
+    for (const FaultKey key : {FaultKey::at, FaultKey::from, FaultKey::until}) {
+      if (fault.has(key)) fault.set(key, moved(fault.time_or(key)));
+    }
+  }
+  scenario = with_faults(scenario, std::move(faults));
   if (scenario.contains(breaks_at) && scenario[breaks_at].is_array()) {
     for (Json& one : scenario[breaks_at]) move(one);
     std::erase_if(scenario[breaks_at].get_ref<Json::array_t&>(), [&](const Json& one) {
@@ -93,7 +97,7 @@ Json ended_at(Json scenario, Duration end) {
     std::erase_if(scenario[script_place(scenario)].get_ref<Json::array_t&>(),
                   [&](const Json& line) { return time_under(line, "at") >= end; });
   }
-  return retimed(with_episodes(std::move(scenario), episodes),
+  return retimed(with_episodes(scenario, episodes),
                  [&](Duration time) { return std::min(time, end); });
 }
 
@@ -112,15 +116,22 @@ std::vector<HistoryOperation> suspects_in(const Look& look) {
 }
 
 // One node in place of all, and a list without one of its members.
-void add_fewer_victims(const Json& scenario, const Json::json_pointer& place, Candidates& out) {
-  const Json& victims = scenario[place];
-  if (victims.is_object() && victims.contains("who"))
-    return add_fewer_victims(scenario, place / "who", out);
-  if (victims == "all") {
-    for (const char* one : {"leader", "n1"}) out.emplace_back(scenario)[place] = one;
-  }
+std::vector<Json> fewer_victims(const Json& victims) {
+  if (victims == "all") return {Json("leader"), Json("n1")};
+  std::vector<Json> fewer;
   for (std::size_t i = 0; victims.is_array() && victims.size() > 1 && i < victims.size(); ++i)
-    out.emplace_back(scenario)[place].erase(i);
+    fewer.emplace_back(victims).erase(i);
+  return fewer;
+}
+
+// Replaces the first target "it".
+bool name_subject(Json& value, const std::string& subject) {
+  if (value.is_structured())
+    return std::any_of(value.begin(), value.end(),
+                       [&](Json& one) { return name_subject(one, subject); });
+  if (value != "it") return false;
+  value = subject;
+  return true;
 }
 
 }  // namespace
@@ -214,12 +225,12 @@ Candidates earlier_episode(const Json& scenario, std::size_t index, const Look& 
 Candidates shorter_episode(const Json& scenario, std::size_t index) {
   Episodes episodes = episodes_of(scenario);
   Episode& one = episodes[index];
-  const Duration lasts = time_under(one.faults[0], "for");
+  const Duration lasts = one.faults[0].time_or(FaultKey::length);
   if (one.faults.size() > 1) return {};
   Candidates out;
   for (const Duration length : {tenth, seconds(1), seconds(lasts.ns() / 2'000'000'000 + 1)}) {
     if (length * 5 > lasts * 4) continue;
-    one.faults[0]["for"] = to_text(length);
+    one.faults[0].set(FaultKey::length, length);
     const Duration from = one.start + length + tenth;
     out.push_back(without_interval(with_episodes(scenario, episodes), from,
                                    tenth * ((lasts - length).ns() / tenth.ns())));
@@ -230,16 +241,22 @@ Candidates shorter_episode(const Json& scenario, std::size_t index) {
 // What a torn write keeps is random, which would make every later step a gamble.
 Candidates milder_faults(const Json& scenario) {
   Candidates out;
-  for (std::size_t i = 0; i < scenario["faults"].size(); ++i) {
-    const Json& fault = scenario["faults"][i];
-    const Json::json_pointer place = Json::json_pointer("/faults") / i;
-    if (fault.contains(Json::json_pointer("/crash/torn")))
-      out.emplace_back(scenario)[place / "crash"] = fault["crash"]["who"];
-    for (const auto& [action, value] : fault.items()) {
-      const FaultTraits& traits = fault_traits(action);
-      if (traits.disturbs() && traits.family != FaultTraits::Family::network)
-        add_fewer_victims(scenario, place / action, out);
-    }
+  const DraftFaults faults = faults_in(scenario);
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    const FaultType type = faults[i].type();
+    const Json& parameters = faults[i].parameters();
+    const bool has_options = parameters.contains("who");
+    const auto add = [&](Json victims, bool keeps_options) {
+      DraftFault milder = faults[i];
+      (keeps_options ? milder.edit_parameters()["who"] : milder.edit_parameters()) =
+          std::move(victims);
+      out.push_back(with_fault(scenario, i, std::move(milder)));
+    };
+    if (type == FaultType::crash && has_options && parameters.contains("torn"))
+      add(parameters["who"], false);
+    if (!type->disturbs() || type->family == FaultTraits::Family::network) continue;
+    for (Json& victims : fewer_victims(has_options ? parameters["who"] : parameters))
+      add(std::move(victims), has_options);
   }
   return out;
 }
@@ -247,22 +264,20 @@ Candidates milder_faults(const Json& scenario) {
 // A trigger that remains is part of the explanation: the failure needs that moment.
 Candidates plainer_triggers(const Json& scenario) {
   Candidates out;
-  for (std::size_t i = 0; i < scenario["faults"].size(); ++i) {
-    const Json& fault = scenario["faults"][i];
-    const Json::json_pointer place = Json::json_pointer("/faults") / i;
-    if (!fault.contains("when")) continue;
-    const std::string when = fault["when"].get<std::string>();
-    const std::string subject = when.substr(0, when.find(' '));
-    Json timed = {{"at", to_text(next_tenth(time_under(fault, "from")))}};
-    for (const auto& [key, value] : fault.items()) {
-      if (key == "when" || key == "from" || key == "until" || key == "after") continue;
-      std::string text = value.dump();
-      if (const auto it = text.find("\"it\""); it != std::string::npos)
-        text.replace(it + 1, 2, subject);
-      timed[key] = Json::parse(text);
-    }
-    out.emplace_back(scenario)[place] = std::move(timed);
-    if (fault.contains("after")) out.emplace_back(scenario)[place].erase("after");
+  DraftFaults faults = faults_in(scenario);
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    DraftFault& fault = faults[i];
+    if (!fault.has(FaultKey::when)) continue;
+    DraftFault timed = fault;
+    for (const FaultKey key : {FaultKey::when, FaultKey::from, FaultKey::until, FaultKey::after})
+      timed.erase(key);
+    timed.set(FaultKey::at, next_tenth(fault.start()));
+    timed.put_first(FaultKey::at);
+    (void)name_subject(timed.edit_parameters(), fault.trigger().subject);
+    out.push_back(with_fault(scenario, i, std::move(timed)));
+    if (!fault.has(FaultKey::after)) continue;
+    fault.erase(FaultKey::after);
+    out.push_back(with_fault(scenario, i, fault));
   }
   return out;
 }

@@ -1,12 +1,11 @@
 // Several faults as one.
 #include <algorithm>
 #include <optional>
-#include <string>
 #include <utility>
 
 #include "core/base/time.hpp"
+#include "sim/scenario/draft.hpp"
 #include "sim/scenario/fault_spec.hpp"
-#include "sim/scenario/fault_traits.hpp"
 #include "sim/search/fuzz/shrink_edits.hpp"
 
 namespace lockstep::sim {
@@ -15,92 +14,67 @@ namespace {
 constexpr std::size_t most_joined = 40;  // of longer lists things are left out first
 
 // What strikes once and does not end by itself; nothing where it is otherwise.
-std::optional<Duration> strikes_for_good_at(const Json& fault) {
-  if (!fault.contains("at") || fault.contains("for")) return std::nullopt;
-  return parse_duration(fault["at"].get<std::string>());
-}
-
-// The key of the fault's action. Empty for a request.
-std::string_view kind_in(const Json& fault) {
-  for (const auto& [key, value] : fault.items()) {
-    if (const FaultSpec* const spec = find_fault_spec(key)) return spec->key;
-  }
-  return {};
+std::optional<Duration> strikes_for_good_at(const DraftFault& fault) {
+  return fault.has(FaultKey::length) ? std::nullopt : fault.time(FaultKey::at);
 }
 
 // Whether the end of the fault's "for" does what the remedy does.
-bool undoes(std::string_view remedy, const Json& fault) {
-  const FaultSpec* const spec = find_fault_spec(kind_in(fault));
+bool undoes(const DraftFault& remedy, const DraftFault& fault) {
+  const FaultSpec* const spec = find_fault_spec(fault.name());
   if (spec == nullptr) return false;
   const Remedy remedies = spec->aftermath.undone_by;
-  return remedy == key_of(remedies == Remedy::heal_and_restart ? Remedy::restart : remedies);
+  return remedy.name() == key_of(remedies == Remedy::heal_and_restart ? Remedy::restart : remedies);
+}
+
+DraftFaults without_fault(DraftFaults faults, std::size_t index) {
+  faults.erase(faults.begin() + static_cast<std::ptrdiff_t>(index));
+  return faults;
 }
 
 // Without what undoes faults; those before it last until then.
-void ends_as_for(const Json& scenario, std::size_t index, Candidates& out) {
-  const Json& remedy = scenario["faults"][index];
-  const std::string_view kind = kind_in(remedy);
-  if (!fault_traits(kind).is_remedy()) return;
+std::optional<DraftFaults> ends_as_for(const DraftFaults& faults, std::size_t index) {
+  const DraftFault& remedy = faults[index];
   const auto end = strikes_for_good_at(remedy);
-  if (!end) return;
-  Json joined = scenario;
-  for (Json& fault : joined["faults"]) {
+  if (!remedy.type()->is_remedy() || !end) return std::nullopt;
+  DraftFaults joined = without_fault(faults, index);
+  for (DraftFault& fault : joined) {
     const auto at = strikes_for_good_at(fault);
-    if (at && *at < *end && undoes(kind, fault)) fault["for"] = to_text(*end - *at);
+    if (at && *at < *end && undoes(remedy, fault)) fault.set(FaultKey::length, *end - *at);
   }
-  joined["faults"].erase(index);
-  out.push_back(std::move(joined));
-}
-
-bool same_but(const Json& a, const Json& b, const std::string& action) {
-  if (!a.contains(action) || !b.contains(action)) return false;
-  Json without_a = a, without_b = b;
-  without_a.erase(action);
-  without_b.erase(action);
-  return without_a == without_b;
+  return joined;
 }
 
 Json as_list(const Json& targets) { return targets.is_array() ? targets : Json::array({targets}); }
 
-// Two one-way cuts that are both ways of one.
-std::optional<Json> both_ways(const Json& one, const Json& other) {
-  if (!same_but(one, other, "cut")) return std::nullopt;
-  const Json &way = one["cut"], &back = other["cut"];
-  if (way["from"] != back["to"] || way["to"] != back["from"]) return std::nullopt;
-  Json joined = one;
-  joined.erase("cut");
-  joined["partition"] = Json::array({as_list(way["from"]), as_list(way["to"])});
-  return joined;
+// Whether the action hits each of its targets on its own.
+bool hits_each_target(const DraftFault& fault) {
+  if (fault.name() == "campaign" || fault.name() == "start_election") return true;
+  return find_fault_spec(fault.name()) != nullptr && !fault.is(FaultType::heal) &&
+         fault.type()->targets == FaultTraits::Targets::who &&
+         fault.type()->family != FaultTraits::Family::byzantine;
 }
 
-// In and out.
-std::optional<Json> isolated_both_ways(const Json& one, const Json& other) {
-  if (!same_but(one, other, "isolate")) return std::nullopt;
-  const Json &way = one["isolate"], &back = other["isolate"];
-  if (!way.is_object() || !back.is_object() || way["who"] != back["who"]) return std::nullopt;
-  Json joined = one;
-  joined["isolate"] = way["who"];
-  return joined;
-}
-
-// The action, if it hits each of its targets on its own. Otherwise an empty string.
-std::string action_with_list(const Json& fault) {
-  for (const char* request : {"campaign", "start_election"}) {
-    if (fault.contains(request)) return request;
+// Two one-way cuts as a partition, "in" and "out" as one isolation, or two lists of targets as one.
+std::optional<DraftFault> joined_fault(const DraftFault& one, const DraftFault& other) {
+  if (!one.equals_but_for_parameters(other)) return std::nullopt;
+  const Json &way = one.parameters(), &back = other.parameters();
+  DraftFault joined = one;
+  if (one.is(FaultType::cut)) {
+    if (way["from"] != back["to"] || way["to"] != back["from"]) return std::nullopt;
+    joined.erase(FaultKey::action);
+    joined.set_action(FaultType::partition,
+                      Parameters::separating(FaultType::partition, TargetList(as_list(way["from"])),
+                                             TargetList(as_list(way["to"]))));
+  } else if (way.is_object() || back.is_object()) {
+    if (!one.is(FaultType::isolate) || !way.is_object() || !back.is_object() ||
+        way["who"] != back["who"])
+      return std::nullopt;
+    joined.edit_parameters() = way["who"];
+  } else {
+    if (!hits_each_target(one)) return std::nullopt;
+    Json& targets = joined.edit_parameters() = as_list(way);
+    for (const Json& target : as_list(back)) targets.push_back(target);
   }
-  const FaultTraits& traits = fault_traits(kind_in(fault));
-  const bool has_list = traits.targets == FaultTraits::Targets::who &&
-                        traits.family != FaultTraits::Family::byzantine && traits.key != "heal";
-  return has_list ? std::string(traits.key) : "";
-}
-
-// All whom the one and the other hit at the same instant. `action` is that of `one`.
-std::optional<Json> hit_together(const Json& one, const Json& other, const std::string& action) {
-  if (!same_but(one, other, action) || one[action].is_object() || other[action].is_object())
-    return std::nullopt;
-  Json joined = one;
-  joined[action] = as_list(one[action]);
-  for (const Json& target : as_list(other[action])) joined[action].push_back(target);
   return joined;
 }
 
@@ -108,18 +82,18 @@ std::optional<Json> hit_together(const Json& one, const Json& other, const std::
 
 Candidates joined_faults(const Json& scenario) {
   Candidates out;
-  const Json faults = scenario.value("faults", Json::array());
-  for (std::size_t i = 0; i < faults.size(); ++i) ends_as_for(scenario, i, out);
+  const DraftFaults faults = faults_in(scenario);
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    if (auto joined = ends_as_for(faults, i))
+      out.push_back(with_faults(scenario, *std::move(joined)));
+  }
   for (std::size_t i = 0; i < std::min(faults.size(), most_joined); ++i) {
-    const std::string action = action_with_list(faults[i]);
     for (std::size_t k = i + 1; k < std::min(faults.size(), most_joined); ++k) {
-      auto joined = both_ways(faults[i], faults[k]);
-      if (!joined) joined = isolated_both_ways(faults[i], faults[k]);
-      if (!joined) joined = hit_together(faults[i], faults[k], action);
+      auto joined = joined_fault(faults[i], faults[k]);
       if (!joined) continue;
-      out.push_back(scenario);
-      out.back()["faults"][i] = std::move(*joined);
-      out.back()["faults"].erase(k);
+      DraftFaults fewer = without_fault(faults, k);
+      fewer[i] = *std::move(joined);
+      out.push_back(with_faults(scenario, std::move(fewer)));
     }
   }
   return out;

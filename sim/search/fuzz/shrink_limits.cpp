@@ -5,7 +5,7 @@
 #include <string>
 
 #include "sim/hosted/definition.hpp"
-#include "sim/scenario/parse.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/search/fuzz/fault_model.hpp"
 #include "sim/world/registry.hpp"
 
@@ -27,7 +27,8 @@ void add_undeclared_values(const Json& values, const std::vector<hosted::Field>&
 
 Excesses beyond_model(const Json& scenario, const FaultModel& model) {
   const Protocol& protocol = model.protocol();
-  Excesses excesses = model.excesses(scenario);
+  const DraftFaults faults = faults_in(scenario);
+  Excesses excesses = model.excesses(scenario, faults);
   if (protocol.format.definition == nullptr) return excesses;
   const hosted::Description& description = protocol.format.definition->description();
   if (const std::uint32_t nodes = scenario.value("nodes", 3U);
@@ -38,9 +39,11 @@ Excesses beyond_model(const Json& scenario, const FaultModel& model) {
     if (count < kind.fewest()) excesses.insert(std::to_string(count) + " of kind " + kind.name);
   }
   add_undeclared_values(scenario.value("config", Json()), description.settings, excesses);
-  for (const Json& fault : scenario.value("faults", Json::array())) {
-    for (const hosted::PayloadType& request : description.requests)
-      add_undeclared_values(fault.value(request.name, Json()), request.fields, excesses);
+  for (const DraftFault& fault : faults) {
+    for (const hosted::PayloadType& request : description.requests) {
+      if (fault.name() == request.name)
+        add_undeclared_values(fault.parameters(), request.fields, excesses);
+    }
   }
   return excesses;
 }
@@ -59,7 +62,7 @@ void keep_declared(Candidates& candidates, const Json& original) {
   if (candidates.empty()) return;
   const Protocol* protocol = nullptr;
   try {
-    protocol = &protocol_named(parse_scenario("shrunk", original.dump()).protocol);
+    protocol = &protocol_named(read_generated("shrunk", original).protocol);
   } catch (const ScenarioError&) {
     return;  // simpler() is also asked about invalid scenarios, which name no protocol to respect
   }

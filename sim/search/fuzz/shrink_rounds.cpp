@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <string>
 
+#include "sim/scenario/draft.hpp"
 #include "sim/scenario/fault_bound.hpp"
-#include "sim/scenario/parse.hpp"
-#include "sim/scenario/write_json.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
 #include "sim/world/random_faults/owed.hpp"
@@ -134,7 +134,7 @@ struct Demands {
 std::optional<Demands> demands_of(const Json& json) {
   Scenario scenario;
   try {
-    scenario = parse_scenario("shrunk", write_json(json));
+    scenario = read_generated("shrunk", json);
     (void)FaultBound(scenario);  // the stakes may not fit
   } catch (const ScenarioError&) {
     return std::nullopt;
@@ -221,11 +221,17 @@ Candidates with_scripted_messages(const Json& scenario, const std::string& compo
 
 Candidates fewer_strategies(const Json& scenario) {
   Candidates out;
-  for (std::size_t i = scenario.value("faults", Json::array()).size(); i-- > 0;) {
-    const auto place = Json::json_pointer("/faults") / i / "traitor" / "does";
-    if (!scenario.contains(place) || scenario[place].size() <= 3) continue;
-    for (Json& list : shorter_strategy_lists(scenario[place].get_ref<const Json::array_t&>()))
-      out.emplace_back(scenario)[place] = std::move(list);
+  const DraftFaults faults = faults_in(scenario);
+  for (std::size_t i = faults.size(); i-- > 0;) {
+    const Json& traitor = faults[i].parameters();
+    if (!faults[i].is(FaultType::traitor) || !traitor.contains("does") ||
+        traitor["does"].size() <= 3)
+      continue;
+    for (Json& list : shorter_strategy_lists(traitor["does"].get_ref<const Json::array_t&>())) {
+      DraftFault plainer = faults[i];
+      plainer.edit_parameters()["does"] = std::move(list);
+      out.push_back(with_fault(scenario, i, std::move(plainer)));
+    }
   }
   return out;
 }

@@ -1,23 +1,27 @@
 #include "sim/search/fuzz/uneven_links.hpp"
 
+#include <utility>
+
+#include "sim/scenario/draft.hpp"
+
 namespace lockstep::sim {
 namespace {
 
 // Slows down all links of one or two nodes, or half of all links. Links to clients stay fast, so a
 // request can overtake the replication of the previous one.
-Json draw_slow_links(Dice& dice, std::uint32_t nodes, Duration longest) {
+DraftFaults draw_slow_links(Dice& dice, std::uint32_t nodes, Duration longest) {
   const bool scattered = dice.one_in(3);
   const std::uint32_t remote = dice.between(1, nodes);
   const std::uint32_t other = dice.one_in(3) ? dice.between(1, nodes) : remote;
   const auto is_remote = [&](std::uint32_t node) { return node == remote || node == other; };
-  Json links = Json::array();
+  DraftFaults links;
   for (std::uint32_t from = 1; from <= nodes; ++from) {
     for (std::uint32_t to = from + 1; to <= nodes; ++to) {
       if (scattered ? dice.one_in(2) : is_remote(from) == is_remote(to)) continue;
-      const Json link = {{"from", node_name(from)},
-                         {"to", node_name(to)},
-                         {"by", dice.span(longest / 3, longest)}};
-      links.push_back({{"at", "0 s"}, {"slow_link", link}});
+      const Duration delay = dice.duration(longest / 3, longest);
+      links.push_back(
+          DraftFault::at(Duration(0), FaultType::slow_link,
+                         Parameters().from(node_name(from)).to(node_name(to)).by(delay)));
     }
   }
   return links;
@@ -50,7 +54,9 @@ Json draw_uneven_links(const Protocol& protocol, std::uint64_t seed) {
     scenario["workload"]["clients"] = dice.between(1, 2);
     if (dice.one_in(4)) scenario["workload"]["think"] = dice.span(fast, timely.observed_for / 4);
   }
-  scenario["faults"] = draw_slow_links(dice, sketch.stage.nodes, timely.longest_delay - fast);
+  scenario["faults"] = Json::array();
+  DraftFaults links = draw_slow_links(dice, sketch.stage.nodes, timely.longest_delay - fast);
+  scenario = with_faults(scenario, std::move(links));
 
   // Nodes change their minds one at a time, so any change of leader makes them disagree.
   scenario["expect"]["states"].push_back({{"from", to_text(timely.elected_within)},

@@ -5,8 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/scenario/fault_traits.hpp"
-
 namespace lockstep::sim::guided {
 namespace {
 
@@ -22,9 +20,9 @@ class DenseFaults : FaultWriter {
   }
 
   void add_branch(const std::string& node) {
-    const std::size_t before = sketch_.scenario["faults"].size();
+    const std::size_t before = sketch_.faults.size();
     disturb(node);
-    if (sketch_.scenario["faults"].size() == before || dice_.one_in(2)) add_faults();
+    if (sketch_.faults.size() == before || dice_.one_in(2)) add_faults();
     if (dice_.one_in(2)) add_requests();
   }
 
@@ -36,8 +34,8 @@ class DenseFaults : FaultWriter {
  private:
   // Most strategies add nothing for a protocol that tolerates few kinds of fault.
   void add_faults() {
-    const std::size_t before = sketch_.scenario["faults"].size();
-    for (int tries = 0; tries < 16 && sketch_.scenario["faults"].size() == before; ++tries)
+    const std::size_t before = sketch_.faults.size();
+    for (int tries = 0; tries < 16 && sketch_.faults.size() == before; ++tries)
       apply_some_strategies();
   }
 
@@ -50,7 +48,7 @@ class DenseFaults : FaultWriter {
       const Window soon{at, std::min(at + dice_.duration(hop_ / 4, hop_ * 4), window_.until)};
       const bool across_bridge = burst == 0 && !rivals_.empty();
       for (const std::string& node : across_bridge ? rivals_ : draw_names(dice_.between(1, 3)))
-        add_request(timing_at(draw_time(races ? soon : window_)), node);
+        add_request(DraftFault::at(draw_time(races ? soon : window_)), node);
     }
     if (!races) return;
     // Another request in the middle of an exchange, or for a node that has just lost its memory.
@@ -63,8 +61,9 @@ class DenseFaults : FaultWriter {
     const Duration at =
         window_.from + (dice_.one_in(3) ? Duration(0) : dice_.duration(hop_ / 16, hop_));
     if (at >= window_.until) return;
-    if (restarts_ && uses(Strategy::crashes, 3))
-      add({at, at + draw_downtime()}, "crash", dice_.one_in(2) ? node : "random");
+    if (!restarts_ || !uses(Strategy::crashes, 3)) return;
+    const std::string victim = dice_.one_in(2) ? node : "random";
+    add({at, at + draw_downtime()}, FaultType::crash, Parameters::only(victim));
   }
 
   // Swarm selection: each strategy is on or off for the whole window. Most runs use only one or
@@ -89,7 +88,7 @@ class DenseFaults : FaultWriter {
     if (uses(Strategy::priorities, rarity / 2)) {
       for (const Window part : draw_parts()) add_priorities(part);
     }
-    if (allows("delay") && uses(Strategy::priorities, rarity)) add_phase_priorities();
+    if (allows(FaultType::delay) && uses(Strategy::priorities, rarity)) add_phase_priorities();
   }
 
   // Much happens in the first round trips after a start, a request or a branch.
@@ -116,14 +115,11 @@ class DenseFaults : FaultWriter {
   std::string draw_name() { return node_name(dice_.between(1, sketch_.stage.nodes)); }
 
   // Holds back a share of the selected messages. On FIFO links, later messages wait behind them.
-  void hold(Window window, Json messages, const char* ratio, Duration longest) {
-    if (allows("reorder")) {
-      messages["ratio"] = ratio;
-      messages["by"] = to_text(longest);
-      add(window, "reorder", std::move(messages));
-    } else if (allows("delay")) {
-      messages["by"] = "exponential " + to_text(longest / 8);
-      add(window, "delay", std::move(messages));
+  void hold(Window window, Parameters messages, const char* ratio, Duration longest) {
+    if (allows(FaultType::reorder)) {
+      add(window, FaultType::reorder, messages.ratio(ratio).by(longest));
+    } else if (allows(FaultType::delay)) {
+      add(window, FaultType::delay, messages.with("by", "exponential " + to_text(longest / 8)));
     }
   }
 
@@ -134,23 +130,26 @@ class DenseFaults : FaultWriter {
     const std::uint32_t side = minority_size();
     std::vector<std::string> names = draw_names(stage.nodes);
     for (const std::uint32_t culprit : stage.culprits) std::erase(names, node_name(culprit));
-    if (side == 0 || names.size() < side * 2 || !(allows("partition") || allows("clog"))) return;
-    Json left, right;
+    if (side == 0 || names.size() < side * 2 ||
+        !(allows(FaultType::partition) || allows(FaultType::clog)))
+      return;
+    Names left, right;
     for (std::uint32_t i = 0; i < side * 2; ++i) (i % 2 == 0 ? left : right).push_back(names[i]);
     if (rivals_.empty()) rivals_ = {names[0], names[1]};
-    if (allows("partition")) {
-      add(window, "partition", Json::array({left, right}));
-    } else {
-      add(window, "clog", {{"from", left}, {"to", right}});
-      add(window, "clog", {{"from", right}, {"to", left}});
-    }
+    const FaultType cut = allows(FaultType::partition) ? FaultType::partition : FaultType::clog;
+    add(window, cut, Parameters::separating(cut, left, right));
+    if (cut->has_ends()) add(window, cut, Parameters::separating(cut, right, left));
     if (!restarts_ || !uses(Strategy::crashes, 2)) return;
     for (const std::string& type : draw_types(dice_.one_in(2) ? max_rules : 2)) {
-      Json timing = trigger(names.back() + " sends " + type, window);
-      timing["times"] = 4;
-      timing["for"] = to_text(instant * 10);
-      add_timed(std::move(timing), "crash", "it");
+      DraftFault timing = trigger(names.back(), "sends " + type, window);
+      timing.set_times(4);
+      add_crash(std::move(timing), instant * 10, "it");
     }
+  }
+
+  void add_crash(DraftFault timing, Duration downtime, const char* who) {
+    timing.set(FaultKey::length, downtime);
+    add_timed(std::move(timing), FaultType::crash, Parameters::only(who));
   }
 
   // Some types of message are lost, or miss their timeouts. The others keep the protocol going.
@@ -158,34 +157,35 @@ class DenseFaults : FaultWriter {
     const std::uint32_t rarity = dice_.pick({1U, 2U, 3U});
     for (const std::string& type : draw_types(max_rules)) {
       if (!dice_.one_in(rarity)) continue;
-      Json messages{{"messages", type}};
+      Parameters messages = Parameters().messages(type);
       const char* ratio = dice_.pick({"1/3", "1/2", "2/3"});
       if (dice_.one_in(2)) {
-        const char* end = dice_.pick({"from", "to"});
-        messages[end] = draw_names(dice_.between(1, std::max(sketch_.stage.nodes - 1, 1U)));
+        const bool is_sender = dice_.pick({true, false});
+        messages.at_end(is_sender,
+                        draw_names(dice_.between(1, std::max(sketch_.stage.nodes - 1, 1U))));
         ratio = "1/1";
       }
       lose(window, std::move(messages), ratio);
     }
-    if (sketch_.stage.clients > 0 && dice_.one_in(3)) lose(window, {{"to", "clients"}}, "1/3");
+    if (sketch_.stage.clients > 0 && dice_.one_in(3))
+      lose(window, Parameters().to("clients"), "1/3");
   }
-  void lose(Window window, Json messages, const char* ratio) {
-    if (!allows("lose") || dice_.one_in(4))
+  void lose(Window window, Parameters messages, const char* ratio) {
+    if (!allows(FaultType::lose) || dice_.one_in(4))
       return hold(window, std::move(messages), ratio, dice_.duration(pace_ * 2, pace_ * 16));
-    messages["ratio"] = ratio;
-    add(window, "lose", std::move(messages));
+    add(window, FaultType::lose, messages.ratio(ratio));
   }
 
   // As in PCT (Burckhardt et al., ASPLOS 2010), priorities stay fixed between a few change points.
   // A low priority is a long delay, and belongs to a link or to all links from or to one node.
   void add_priorities(Window window) {
-    if (!allows("delay") || sketch_.stage.nodes < 2) return;
+    if (!allows(FaultType::delay) || sketch_.stage.nodes < 2) return;
     Duration delay = dice_.duration(pace_ / 2, pace_ * 4);
     for (std::uint32_t ranks = dice_.between(1, 4); ranks > 0; --ranks, delay = delay / 2) {
       const auto ends = draw_names(2);
-      Json link{{"from", ends[0]}, {"to", ends[1]}, {"by", to_text(delay)}};
-      if (dice_.one_in(2)) link[dice_.pick({"from", "to"})] = "all";
-      add(window, "delay", std::move(link));
+      Parameters link = Parameters().from(ends[0]).to(ends[1]).by(delay);
+      if (dice_.one_in(2)) link.at_end(dice_.pick({true, false}), "all");
+      add(window, FaultType::delay, std::move(link));
     }
   }
 
@@ -196,47 +196,45 @@ class DenseFaults : FaultWriter {
       for (const std::string& sender : draw_names(dice_.between(1, 3))) {
         Names others = draw_names(sketch_.stage.nodes);
         std::erase(others, sender);
-        Json link{{"messages", type}, {"from", sender}};
-        link["to"] = draw_some(others, std::max(minority_size(), 1U) * dice_.pick({1U, 1U, 2U}));
-        link["by"] = dice_.span(std::min(hop_ * 2, pace_), pace_ * 4);
-        add(window_, "delay", std::move(link));
+        Parameters link = Parameters().messages(type).from(sender);
+        link.to(draw_some(others, std::max(minority_size(), 1U) * dice_.pick({1U, 1U, 2U})));
+        link.by(dice_.duration(std::min(hop_ * 2, pace_), pace_ * 4));
+        add(window_, FaultType::delay, std::move(link));
       }
     }
   }
 
-  Json draw_trigger(const std::string& type) {
+  DraftFault draw_trigger(const std::string& type) {
     const std::string node = dice_.one_in(2) ? "any" : draw_name();
     const Duration from = dice_.one_in(2) ? window_.from : draw_time(window_);
-    return trigger(node + " sends " + type, {from, window_.until});
+    return trigger(node, "sends " + type, {from, window_.until});
   }
 
   // The node loses its unsynced writes, and is back in time for the messages that are under way.
   void add_crashes() {
     if (!restarts_) return add_triggered_outage();
     for (const std::string& type : draw_types(dice_.between(1, 3))) {
-      Json timing = draw_trigger(type);
-      timing["times"] = dice_.pick({1, 2, 4, 10});
-      if (dice_.one_in(4)) timing["after"] = dice_.span(hop_ / 4, hop_);
-      timing["for"] = to_text(draw_downtime());
-      add_timed(std::move(timing), "crash", dice_.one_in(8) ? "all" : "it");
+      DraftFault timing = draw_trigger(type);
+      timing.set_times(dice_.pick({1U, 2U, 4U, 10U}));
+      if (dice_.one_in(4)) timing.set(FaultKey::after, dice_.duration(hop_ / 4, hop_));
+      const Duration downtime = draw_downtime();
+      add_crash(std::move(timing), downtime, dice_.one_in(8) ? "all" : "it");
     }
-    if (allows("slow_disk") && dice_.one_in(4))
-      add(window_, "slow_disk", {{"who", "all"}, {"latency", dice_.span(hop_, hop_ * 8)}});
+    if (allows(FaultType::slow_disk) && dice_.one_in(4))
+      add(window_, FaultType::slow_disk,
+          Parameters().who("all").latency(dice_.duration(hop_, hop_ * 8)));
   }
 
   // A node restarts and gets a new request while messages from and to its earlier incarnation are
   // still under way.
   void add_restart_among_old_messages() {
-    for (const std::string& type : draw_types(dice_.between(1, 2))) {
-      Json timing = trigger("any sends " + type, window_);
-      timing["for"] = to_text(instant * 10);
-      add_timed(std::move(timing), "crash", "it");
-    }
+    for (const std::string& type : draw_types(dice_.between(1, 2)))
+      add_crash(trigger("any", "sends " + type, window_), instant * 10, "it");
     add_requests_after_restarts();
   }
   void add_requests_after_restarts() {
     for (const std::string& node : draw_names(3))
-      add_request(trigger(node + " starts", {window_.from + instant, window_.until}), "it");
+      add_request(trigger(node, "starts", {window_.from + instant, window_.until}), "it");
   }
 
   // As many nodes as the protocol tolerates fail permanently, some during the recovery from the
@@ -245,7 +243,7 @@ class DenseFaults : FaultWriter {
     Duration at = draw_time({window_.from, window_.from + window_.length() / 2});
     for (const std::string& node : draw_names(max_rules)) {
       if (at >= window_.until || !can_lose_node()) return;
-      add_timed(timing_at(at), "crash", node);
+      add_timed(DraftFault::at(at), FaultType::crash, Parameters::only(node));
       at = at + dice_.duration(pace_ / 4, pace_ * 4);
     }
   }
@@ -253,50 +251,51 @@ class DenseFaults : FaultWriter {
   // Hits the sender, or a node to which its message may be under way.
   void add_triggered_outage() {
     for (const std::string& type : draw_types(1)) {
-      Json timing = draw_trigger(type);
-      timing["after"] = dice_.span(hop_ / 8, hop_);
-      timing["for"] = to_text(draw_outage_length());
+      DraftFault timing = draw_trigger(type);
+      timing.set(FaultKey::after, dice_.duration(hop_ / 8, hop_));
+      timing.set(FaultKey::length, draw_outage_length());
       add_outage(std::move(timing), dice_.pick({"it", "random"}));
     }
   }
 
-  void add_outage(Json timing, const Json& node) {
-    std::vector<std::string> kinds{"crash", "partition", "isolate", "cut", "clog", "pause"};
-    std::erase_if(kinds, [&](const std::string& kind) { return !allows(kind); });
-    if (kinds.empty()) return;
-    const std::string kind = dice_.pick(kinds);
-    Json value = node;
-    if (kind == "crash") {  // for a protocol that tolerates no restarts
+  void add_outage(DraftFault timing, const std::string& node) {
+    const FaultTypes types = allowed({FaultType::crash, FaultType::partition, FaultType::isolate,
+                                      FaultType::cut, FaultType::clog, FaultType::pause});
+    if (types.empty()) return;
+    const FaultType type = dice_.pick(types);
+    Parameters victims = Parameters::only(node);
+    if (type == FaultType::crash) {  // for a protocol that tolerates no restarts
       if (!can_lose_node()) return;
-      timing.erase("for");
-    }
-    if (kind == "partition") {  // clients reach both sides
-      value = Json::array({Json::array({node}), Json::array()});
+      timing.erase(FaultKey::length);
+    } else if (type->targets == FaultTraits::Targets::groups) {  // clients reach both sides
+      Names near{node}, far;
       for (std::uint32_t n = 1; n < sketch_.stage.nodes; ++n)
-        value[n < sketch_.stage.nodes / 2 ? 0U : 1U].push_back("any");
-    } else if (kind == "cut" || kind == "clog") {
-      value = {{"from", node}, {"to", dice_.pick({"any", "rest"})}};
-      if (dice_.one_in(3)) std::swap(value["from"], value["to"]);
+        (n < sketch_.stage.nodes / 2 ? near : far).emplace_back("any");
+      victims = Parameters::separating(type, near, far);
+    } else if (type->has_ends()) {
+      const std::string other = dice_.pick({"any", "rest"});
+      victims = dice_.one_in(3) ? Parameters::separating(type, other, node)
+                                : Parameters::separating(type, node, other);
     }
-    add_timed(std::move(timing), kind, std::move(value));
+    add_timed(std::move(timing), type, std::move(victims));
   }
 
   void add_duplicates() {
-    if (!allows("duplicate")) return;
-    if (dice_.one_in(2)) return add(window_, "duplicate", "1/3");
+    if (!allows(FaultType::duplicate)) return;
+    if (dice_.one_in(2)) return add(window_, FaultType::duplicate, Parameters(Json("1/3")));
     for (const std::string& type : draw_types(2))
-      add(window_, "duplicate", {{"messages", type}, {"ratio", "2/3"}});
+      add(window_, FaultType::duplicate, Parameters().messages(type).ratio("2/3"));
   }
 
   void add_any_declared_fault() {
     const FaultKind& kind = dice_.pick(attacks_.survives);
     if (!kind.on(sketch_.stage) || kind.spoils) return;
-    if (fault_traits(kind.name).is_remedy()) return;
+    if (FaultType::of(kind.name)->is_remedy()) return;
     const Duration at = draw_time(window_);
-    Json timing = timing_of({at, at + draw_outage_length()});
+    DraftFault timing = timing_of({at, at + draw_outage_length()});
     Json value = kind.draw(dice_, sketch_.stage);
-    if (ending_of(kind, value) == Lasts::no) timing.erase("for");
-    add_timed(std::move(timing), kind.name, std::move(value));
+    if (ending_of(kind, value) == Lasts::no) timing.erase(FaultKey::length);
+    add_timed(std::move(timing), kind.name, Parameters(std::move(value)));
   }
 
   const Window window_;

@@ -28,7 +28,8 @@ class SplitRounds : FaultWriter {
   void add_all() {
     const bool duels = description_.byzantine->has_leaders && sketch_.stage.nodes > 2 &&
                        phases_.size() > 1 && uses(Strategy::duels, 2);
-    const bool lies = !faulty_.empty() && allows("traitor") && dice_.below(4) < (duels ? 3U : 2U);
+    const bool lies =
+        !faulty_.empty() && allows(FaultType::traitor) && dice_.below(4) < (duels ? 3U : 2U);
     composes_ = lies && can_compose(sketch_.stage, attacks_) &&
                 strategies_.has(Strategy::composing) && (duels || dice_.one_in(2));
     Json rounds = duels ? draw_duel(lies) : draw_splits(lies);
@@ -54,7 +55,7 @@ class SplitRounds : FaultWriter {
     if (lies) {
       if (composes_) add_composing(rounds);
       for (int count = dice_.pick({2, 4}); count > 0; --count) rounds.push_back(draw_lying_round());
-    } else if (!faulty_.empty() && allows("crash") && !dice_.one_in(3)) {
+    } else if (!faulty_.empty() && allows(FaultType::crash) && !dice_.one_in(3)) {
       rounds.push_back({{"crash", faulty_}});  // every remaining node is now needed for a quorum
     }
     return rounds;
@@ -72,7 +73,7 @@ class SplitRounds : FaultWriter {
     const std::uint32_t decisive = dice_.one_in(2) ? phases - 1 : dice_.between(1, phases - 1);
     const std::uint32_t usual =
         decisive > 1 && !dice_.one_in(4) ? dice_.between(1, decisive - 1) : decisive;
-    const bool withholds = !dice_.one_in(4), holds = allows("reorder") && !dice_.one_in(4);
+    const bool withholds = !dice_.one_in(4), holds = allows(FaultType::reorder) && !dice_.one_in(4);
     const std::uint32_t turns = dice_.pick({1U, 1U, 2U, 2U, 3U, 3U, 4U});
     Json rounds = Json::array();
     const bool leaders_see = !dice_.one_in(4);
@@ -184,7 +185,9 @@ class SplitRounds : FaultWriter {
 bool tolerates_round_drops(const Protocol& protocol) {
   const auto& declared = protocol.format.byzantine;
   return declared && declared->has_rounds &&
-         find_kind(*protocol.attacks, declared->reliable_links ? "reorder" : "lose") != nullptr;
+         find_kind(*protocol.attacks,
+                   (declared->reliable_links ? FaultType::reorder : FaultType::lose)->key) !=
+             nullptr;
 }
 
 void add_split_rounds(const FaultWriter& writer, const Names& phases, std::size_t opening) {

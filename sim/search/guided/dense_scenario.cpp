@@ -1,7 +1,6 @@
 #include "sim/search/guided/dense_scenario.hpp"
 
 #include <algorithm>
-#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -9,6 +8,7 @@
 #include "sim/hosted/administration/generator.hpp"
 #include "sim/hosted/fuzzing.hpp"
 #include "sim/scenario/byzantine_declaration.hpp"
+#include "sim/search/fuzz/draw_draft.hpp"
 #include "sim/search/guided/dense_adversary.hpp"
 #include "sim/search/guided/dense_faults.hpp"
 #include "sim/search/guided/dense_rounds.hpp"
@@ -23,17 +23,16 @@ namespace {
 Duration duration_at(const Json& object, const char* key) {
   return parse_duration(object.value(key, "0 s")).value();
 }
-Duration start_of(const Json& fault) {
-  return duration_at(fault, fault.contains("at") ? "at" : "from");
-}
-void sort_by_start(Json::array_t& faults) {
-  std::multimap<Duration, Json> sorted;  // keeps the order of equal keys
-  for (Json& fault : faults) {
-    const Duration start = start_of(fault);
-    sorted.emplace(start, std::move(fault));
-  }
-  std::size_t index = 0;
-  for (auto& [start, fault] : sorted) faults[index++] = std::move(fault);
+
+void sort_by_start(DraftFaults& faults) {
+  std::vector<std::pair<Duration, std::size_t>> order;
+  order.reserve(faults.size());
+  for (const DraftFault& fault : faults) order.emplace_back(fault.start(), order.size());
+  std::ranges::sort(order);
+  DraftFaults sorted;
+  sorted.reserve(faults.size() + 2);
+  for (const auto& [start, index] : order) sorted.push_back(std::move(faults[index]));
+  faults = std::move(sorted);
 }
 
 class DenseScenario {
@@ -44,14 +43,14 @@ class DenseScenario {
     if (strategies.needs_clients && description_.service)
       stage_.clients = std::max(stage_.clients, 1U);
     stage_.beat = recipe.pace;
-    stage_.fifo = !allows("reorder") || description_.connections;
+    stage_.fifo = !allows(FaultType::reorder) || description_.connections;
     sketch_.owes = dice_.one_in(2);
   }
 
   void begin() {
     scenario_["title"] = "Dense faults, from seed " + std::to_string(recipe_.seed);
     if (stage_.kinds.empty()) scenario_["nodes"] = stage_.nodes = draw_size();
-    scenario_["faults"] = Json::array();
+    sketch_.begin_faults();
     hosted::draw_initial_voters(sketch_);
     draw_latencies();
     if (has_written_adversary() && dice_.one_in(4)) return begin_written_adversary();
@@ -79,21 +78,21 @@ class DenseScenario {
 
   // The parent's seed and earlier faults stay, so the run is the same up to the branch.
   void continue_parent() {
-    take(Json::parse(recipe_.parent));
+    take(draft_of(Json::parse(recipe_.parent)));
     scenario_["title"] = "Continued at " + to_text(recipe_.branch.at) + ", from seed " +
                          std::to_string(recipe_.seed);
     for (const char* key : {"expect", "until"}) scenario_.erase(key);
     if (checks_progress()) scenario_["calm"].erase("progress_within");
-    if (!scenario_.contains(Json::json_pointer("/calm/after"))) scenario_.erase("calm");
+    if (!has_member("calm", "after")) scenario_.erase("calm");
     // The step itself must happen again. Its messages and writes may get time to arrive.
     window_.from = recipe_.branch.at + instant + fuzzing_.latency * dice_.pick({0, 0, 1, 2}) / 2;
-    std::erase_if(faults(), [&](const Json& fault) { return start_of(fault) >= window_.from; });
+    std::erase_if(faults(), [&](const DraftFault& fault) { return fault.start() >= window_.from; });
     compose_anew(sketch_, window_.from, recipe_.timeout);
     const bool has_load = stage_.clients > 0 && !scenario_["workload"].contains("stop");
     const bool by_epochs = description_.service ? accepts_probes(description_) : dice_.one_in(2);
     if (by_epochs && strategies_.has(Strategy::epochs)) {
       stage_.beat = recipe_.timeout;
-      for (Json& fault : faults()) cut_short(fault, window_.from);
+      for (DraftFault& fault : faults()) cut_short(fault, window_.from);
       if (has_load) scenario_["workload"]["stop"] = to_text(window_.from);
       window_.until = add_epochs(writer(), window_.from, node_name(recipe_.branch.node));
     } else {
@@ -102,8 +101,8 @@ class DenseScenario {
   }
 
   // Only clients can show that a service recovers. They start late, and so change nothing earlier.
-  void adopt(Json scenario, Duration until, bool checks_liveness) {
-    take(std::move(scenario));
+  void adopt(Draft draft, Duration until, bool checks_liveness) {
+    take(std::move(draft));
     window_.from = window_.until = until;
     sketch_.owes = checks_liveness;
     if (!checks_liveness || !description_.service || stage_.clients > 0 ||
@@ -114,35 +113,39 @@ class DenseScenario {
     scenario_["workload"]["start"] = to_text(until);
   }
 
-  Json finish(Budget budget) {
+  Draft finish(Budget budget) {
     hosted::draw_administration(sketch_, window_.from, window_.until);
     sketch_.calm = window_.until + fuzzing_.latency * 2;  // after the last delayed trigger
-    for (Json& fault : faults()) cut_short(fault, sketch_.calm);
+    for (DraftFault& fault : faults()) cut_short(fault, sketch_.calm);
     // A bound on delays cannot hold on a link that is busy.
-    if (scenario_.contains(Json::json_pointer("/limits/max_delay")))
-      std::erase_if(faults(), [](const Json& fault) { return fault.contains("throttle"); });
+    if (has_member("limits", "max_delay"))
+      std::erase_if(faults(),
+                    [](const DraftFault& fault) { return fault.is(FaultType::throttle); });
     sort_by_start(faults());
-    faults().push_back({{"at", to_text(sketch_.calm)}, {"heal", "all"}});
+    faults().push_back(DraftFault::at(sketch_.calm, FaultType::heal, Parameters::only("all")));
     hosted::end_administration(sketch_);
     stage_.beat = fuzzing_.timescale;
     sketch_.owes = sketch_.owes && budget == Budget::majority && can_check_liveness();
-    add_expectations(sketch_, attacks_);
+    draft_expectations(sketch_, attacks_);
     // Without such faults, a final check may rely on every exchange having ended.
-    if (description_.service || allows("crash") || allows("lose") || allows("partition"))
+    if (description_.service || allows(FaultType::crash) || allows(FaultType::lose) ||
+        allows(FaultType::partition))
       shorten_ending();
     if (checks_progress() && scenario_.contains("rounds")) wait_for_rounds();
-    return in_reading_order(std::move(scenario_));
+    return in_reading_order(sketch_.release());
   }
 
  private:
-  bool allows(std::string_view fault) const { return find_kind(attacks_, fault) != nullptr; }
-  bool checks_progress() const {
-    return scenario_.contains(Json::json_pointer("/calm/progress_within"));
+  bool allows(FaultType type) const { return find_kind(attacks_, type->key) != nullptr; }
+  bool has_member(const char* part, const char* key) const {
+    const auto found = scenario_.find(part);
+    return found != scenario_.end() && found->contains(key);
   }
-  Json::array_t& faults() { return scenario_["faults"].get_ref<Json::array_t&>(); }
+  bool checks_progress() const { return has_member("calm", "progress_within"); }
+  DraftFaults& faults() { return sketch_.faults; }
 
-  void take(Json scenario) {
-    scenario_ = std::move(scenario);
+  void take(Draft draft) {
+    sketch_.take(std::move(draft));
     stage_.nodes = scenario_["nodes"].get<std::uint32_t>();
     stage_.clients = scenario_.value(Json::json_pointer("/workload/clients"), 0U);
     hosted::restore_kinds(sketch_);
@@ -196,28 +199,29 @@ class DenseScenario {
       window_.until = std::min(window_.until, window_.from + cycle * 16);  // bounds the operations
     }
     const Duration end = dice_.one_in(2) ? window_.from : window_.until;
-    for (Json& fault : faults()) cut_short(fault, end);
+    for (DraftFault& fault : faults()) cut_short(fault, end);
     add_branch_faults(writer(), window_, recipe_.branch.node);
   }
 
   // A copy arrives when its receiver has moved on, or has restarted.
   void add_late_duplicates() {
-    if (!strategies_.has(Strategy::duplicates) || !allows("duplicate") || stage_.fifo) return;
+    if (!strategies_.has(Strategy::duplicates) || !allows(FaultType::duplicate) || stage_.fifo)
+      return;
     scenario_["network"]["duplicate"] = "1/2";
     scenario_["network"]["duplicate_by"] = dice_.span(recipe_.timeout / 8, recipe_.timeout * 2);
   }
 
   // Nodes normally start before the faults at 0 s, which would spare their first messages.
   void start_after_faults() {
-    const auto affects_sending = [](const Json& fault) {
-      const auto kinds = {"lose", "duplicate", "reorder", "delay", "clog", "traitor"};
-      return start_of(fault) == Duration(0) &&
-             std::any_of(kinds.begin(), kinds.end(),
-                         [&](auto kind) { return fault.contains(kind); });
+    const auto affects_sending = [](const DraftFault& fault) {
+      const auto types = {FaultType::lose,  FaultType::duplicate, FaultType::reorder,
+                          FaultType::delay, FaultType::clog,      FaultType::traitor};
+      return fault.start() == Duration(0) && std::ranges::count(types, fault.type()) > 0;
     };
     if (std::none_of(faults().begin(), faults().end(), affects_sending) || dice_.one_in(4)) return;
     for (std::uint32_t n = 1; n <= stage_.nodes; ++n) scenario_["down"].push_back(node_name(n));
-    faults().insert(faults().begin(), Json{{"at", "0 s"}, {"restart", "all"}});
+    faults().insert(faults().begin(),
+                    DraftFault::at(Duration(0), FaultType::restart, Parameters::only("all")));
   }
 
   // Each round may stall until it heals, and the protocol's timeouts may grow meanwhile.
@@ -240,7 +244,7 @@ class DenseScenario {
       ++nodes;
     std::vector<std::uint32_t> weights{6, 1, 1};
     if (recipe_.method == Recipe::Method::epochs && !description_.byzantine)
-      weights = {allows("restart") ? 5U : 1U, 1, 2};
+      weights = {allows(FaultType::restart) ? 5U : 1U, 1, 2};
     nodes += static_cast<std::uint32_t>(dice_.weighted(weights));
     return std::min(nodes, fuzzing_.max_nodes);
   }
@@ -273,7 +277,7 @@ class DenseScenario {
     if (description_.service && stage_.clients == 0 && protocol_.format.liveness_rules.empty())
       return false;
     return (!scenario_.contains("rounds") || scenario_.contains("calm")) &&
-           !scenario_.contains(Json::json_pointer("/workload/rate")) &&
+           !has_member("workload", "rate") &&
            (stage_.clients == 0 || protocol_.format.liveness_rules.empty());
   }
 
@@ -281,7 +285,7 @@ class DenseScenario {
   // such faults must still be safe on a network that is slow throughout, up to its timescale.
   void draw_latencies() {
     Duration hop = fuzzing_.latency;
-    if (!sketch_.owes && !allows("delay") && stage_.fifo &&
+    if (!sketch_.owes && !allows(FaultType::delay) && stage_.fifo &&
         recipe_.method != Recipe::Method::epochs)
       hop = std::max(hop, std::min(recipe_.pace / 4, fuzzing_.timescale));
     scenario_["network"] = {{"latency", "uniform " + to_text(hop / 50) + ".." + to_text(hop)}};
@@ -289,11 +293,12 @@ class DenseScenario {
   }
 
   // REQUIRES: the fault starts before `end`.
-  static void cut_short(Json& fault, Duration end) {
-    if (fault.contains("until")) {
-      fault["until"] = to_text(std::min(duration_at(fault, "until"), end));
-    } else if (fault.contains("for") && !fault.contains("swizzle")) {
-      fault["for"] = to_text(std::min(duration_at(fault, "for"), end - start_of(fault)));
+  static void cut_short(DraftFault& fault, Duration end) {
+    if (fault.has(FaultKey::until)) {
+      fault.set(FaultKey::until, std::min(fault.time(FaultKey::until).value(), end));
+    } else if (fault.has(FaultKey::length) && !fault.is(FaultType::swizzle)) {
+      fault.set(FaultKey::length,
+                std::min(fault.time(FaultKey::length).value(), end - fault.start()));
     }
   }
 
@@ -305,7 +310,7 @@ class DenseScenario {
     if (checks_progress()) {
       scenario_["calm"].erase("stop");
       if (scenario_.contains("expect")) scenario_["expect"].erase("recovers_within");
-    } else if (scenario_.contains(Json::json_pointer("/expect/recovers_within"))) {
+    } else if (has_member("expect", "recovers_within")) {
       scenario_["until"]["recovered_for"] = to_text(rest);
     } else {
       scenario_["duration"] = to_text(sketch_.calm + rest);
@@ -318,7 +323,7 @@ class DenseScenario {
   const Attacks& attacks_ = *protocol_.attacks;
   const hosted::Description& description_ = protocol_.format.definition->description();
   const hosted::Fuzzing& fuzzing_ = description_.fuzzing;
-  Sketch sketch_{mix_seed(recipe_.seed, 0x64656E73)};
+  DraftSketch sketch_{mix_seed(recipe_.seed, 0x64656E73)};
   Dice& dice_ = sketch_.dice;
   Stage& stage_ = sketch_.stage;
   Json& scenario_ = sketch_.scenario;
@@ -327,17 +332,17 @@ class DenseScenario {
 
 }  // namespace
 
-Json draw_dense(const Protocol& protocol, const Recipe& recipe, const Strategies& strategies,
-                Budget budget) {
+Draft draw_dense(const Protocol& protocol, const Recipe& recipe, const Strategies& strategies,
+                 Budget budget) {
   DenseScenario scenario(protocol, recipe, strategies);
   recipe.method == Recipe::Method::continued ? scenario.continue_parent() : scenario.begin();
   return scenario.finish(budget);
 }
 
-Json finish_dense(const Protocol& protocol, const Recipe& recipe, const Strategies& strategies,
-                  Json scenario, Duration until, bool checks_liveness) {
+Draft finish_dense(const Protocol& protocol, const Recipe& recipe, const Strategies& strategies,
+                   Draft draft, Duration until, bool checks_liveness) {
   DenseScenario ending(protocol, recipe, strategies);
-  ending.adopt(std::move(scenario), until, checks_liveness);
+  ending.adopt(std::move(draft), until, checks_liveness);
   return ending.finish(Budget::majority);
 }
 

@@ -1,6 +1,7 @@
 // Generates short scenarios with many faults on a small cluster, and continues them.
 #pragma once
 
+#include "sim/scenario/draft.hpp"
 #include "sim/search/fuzz/draw.hpp"
 #include "sim/search/guided/recipe.hpp"
 #include "sim/world/protocol.hpp"
@@ -8,12 +9,12 @@
 namespace lockstep::sim::guided {
 
 // REQUIRES: a hosted protocol, and a recipe that is neither broad nor a walk.
-[[nodiscard]] Json draw_dense(const Protocol& protocol, const Recipe& recipe,
-                              const Strategies& strategies, Budget budget);
+[[nodiscard]] Draft draw_dense(const Protocol& protocol, const Recipe& recipe,
+                               const Strategies& strategies, Budget budget);
 
 // Ends a scenario of a hosted protocol, all of whose faults start before `until`, as a dense one.
-[[nodiscard]] Json finish_dense(const Protocol& protocol, const Recipe& recipe,
-                                const Strategies& strategies, Json scenario, Duration until,
-                                bool checks_liveness);
+[[nodiscard]] Draft finish_dense(const Protocol& protocol, const Recipe& recipe,
+                                 const Strategies& strategies, Draft draft, Duration until,
+                                 bool checks_liveness);
 
 }  // namespace lockstep::sim::guided

@@ -128,27 +128,28 @@ Json draw_single_lie(Sketch& sketch, const std::string& phase) {
   return {{"lie", lie}};
 }
 
-void add_dense_traitors(Sketch& sketch, const Protocol& protocol, const Strategies& strategies) {
+void add_dense_traitors(DraftSketch& sketch, const Protocol& protocol,
+                        const Strategies& strategies) {
   Dice& dice = sketch.dice;
-  const bool lies = find_kind(*protocol.attacks, "traitor") != nullptr;
+  const bool lies = find_kind(*protocol.attacks, FaultType::traitor->key) != nullptr;
   if (can_compose(sketch.stage, *protocol.attacks) && dice.one_in(2) &&
       strategies.has(Strategy::composing)) {
     add_composing_traitors(sketch, sketch.stage.beat);
     if (dice.one_in(2)) sketch.scenario["rounds"] = as_rounds(draw_silence(dice, sketch.stage));
     return draw_faulty_leader(sketch);
   }
-  Json fault{{"at", "0 s"}};
-  if (find_kind(*protocol.attacks, "twins") != nullptr && (!lies || dice.one_in(4))) {
-    fault["twins"] = draw_twins(dice, sketch.stage);
+  DraftFault fault = DraftFault::at(Duration(0));
+  if (find_kind(*protocol.attacks, FaultType::twins->key) != nullptr && (!lies || dice.one_in(4))) {
+    fault.set_action(FaultType::twins, Parameters(draw_twins(dice, sketch.stage)));
   } else if (protocol.format.byzantine && strategies.has(Strategy::forgeries) && !dice.one_in(3)) {
-    fault["traitor"] = draw_deception(sketch, protocol);
+    fault.set_action(FaultType::traitor, Parameters(draw_deception(sketch, protocol)));
   } else {
-    fault["traitor"] = draw_traitor(dice, sketch.stage);
+    fault.set_action(FaultType::traitor, Parameters(draw_traitor(dice, sketch.stage)));
   }
-  if (protocol.format.byzantine && fault.contains("traitor") && dice.one_in(2)) {
-    sketch.scenario["rounds"] = as_rounds(fault["traitor"]);
+  if (protocol.format.byzantine && fault.is(FaultType::traitor) && dice.one_in(2)) {
+    sketch.scenario["rounds"] = as_rounds(fault.parameters());
   } else {
-    sketch.scenario["faults"].push_back(std::move(fault));
+    sketch.faults.push_back(std::move(fault));
   }
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <utility>
 
 #include "sim/search/guided/dense_faults.hpp"
@@ -24,7 +25,7 @@ class Epochs : FaultWriter {
     const bool is_fresh = witness_.empty();
     if (is_fresh && dice_.one_in(attacks_.roles.empty() ? 6 : 2)) add_healthy_start();
     std::uint32_t count = is_fresh ? dice_.pick({2U, 3U, 4U, 6U}) : dice_.pick({1U, 1U, 2U, 3U});
-    if (separations_ == Names{"crash"} && !restarts_)
+    if (separations_ == FaultTypes{FaultType::crash} && !restarts_)
       count = std::clamp(sketch_.stage.nodes - 1, 1U, 6U);
     for (; count > 0; --count) add_epoch(count == 1);
     add_noise(*this, {from, now_});
@@ -40,8 +41,8 @@ class Epochs : FaultWriter {
 
   void add_epoch(bool is_last) {
     const Duration from = now_;
-    const std::string separation = dice_.one_in(4) ? draw_separation() : usual_separation_;
-    const bool is_permanent = separation == "crash" && !restarts_;
+    const auto separation = dice_.one_in(4) ? draw_separation() : usual_separation_;
+    const bool is_permanent = separation == FaultType::crash && !restarts_;
     if (is_permanent) lose_node();
     choose_quorum(is_permanent ? 0 : draw_outsider_count());
     now_ = now_ + instant * 20;  // after the restarts
@@ -54,7 +55,7 @@ class Epochs : FaultWriter {
     const Duration writing_from = now_;
     const bool is_partial = !is_last && is_rough_ && !dice_.one_in(3);
     is_last ? add_final_requests() : add_requests(is_partial);
-    if (!outsiders_.empty()) separate({from, now_}, separation);
+    if (!outsiders_.empty()) separate({from, now_}, separation.value());
     if (is_partial) add_partial_broadcast({dice_.one_in(2) ? from : writing_from, now_});
     if (!is_last && reboots_ && dice_.one_in(2)) add_reboot({writing_from, now_});
   }
@@ -78,7 +79,7 @@ class Epochs : FaultWriter {
     write_in_quorum();
     wait_for_reply();
     if (description_.service) return read();
-    add_request(timing_at(now_), quorum_.back());
+    add_request(DraftFault::at(now_), quorum_.back());
     wait_for_timeout();
   }
 
@@ -88,13 +89,12 @@ class Epochs : FaultWriter {
     if (types.empty()) return;
     const auto size = static_cast<std::uint32_t>(quorum_.size());
     const Names missed = draw_some(quorum_, dice_.one_in(3) ? dice_.between(1, size) : 1);
-    Json messages{{"messages", types.front()}, {"to", missed}};
-    if (allows("lose") && !dice_.one_in(3)) {
-      messages["ratio"] = "1/1";
-      add(window, "lose", std::move(messages));
-    } else if (allows("delay")) {
-      messages["by"] = dice_.span(window.length() / 2, window.length() * 4);
-      add(window, "delay", std::move(messages));
+    Parameters messages = Parameters().messages(types.front()).to(missed);
+    if (allows(FaultType::lose) && !dice_.one_in(3)) {
+      add(window, FaultType::lose, messages.ratio("1/1"));
+    } else if (allows(FaultType::delay)) {
+      add(window, FaultType::delay,
+          messages.by(dice_.duration(window.length() / 2, window.length() * 4)));
     }
     witness_ = missed.front();
   }
@@ -127,14 +127,16 @@ class Epochs : FaultWriter {
   // In a random order, and never empty.
   Names running_nodes() {
     Names names = draw_names(sketch_.stage.nodes);
-    for (const Json& lost : lost_nodes()) {
+    for (const DraftFault* crash : permanent_crashes()) {
+      const Json& lost = crash->parameters();
       if (lost.is_string() && names.size() > 1) std::erase(names, lost.get<std::string>());
     }
     return names;
   }
 
   void lose_node() {
-    if (can_lose_node()) add_timed(timing_at(now_), "crash", running_nodes().front());
+    if (can_lose_node())
+      add_timed(DraftFault::at(now_), FaultType::crash, Parameters::only(running_nodes().front()));
   }
 
   // Two halves must not both act as a quorum.
@@ -158,26 +160,26 @@ class Epochs : FaultWriter {
       outsiders_.push_back(quorum_.back());
   }
 
-  // A name that occurs twice is twice as likely.
-  Names allowed_separations() const {
-    Names kinds{"partition", "partition", "partition", "partition", "clog",
-                "clog",      "cut",       "lose",      "crash",     "pause"};
-    std::erase_if(kinds, [&](const std::string& kind) { return !allows(kind); });
-    return kinds;
+  // A kind that occurs twice is twice as likely.
+  FaultTypes allowed_separations() const {
+    return allowed({FaultType::partition, FaultType::partition, FaultType::partition,
+                    FaultType::partition, FaultType::clog, FaultType::clog, FaultType::cut,
+                    FaultType::lose, FaultType::crash, FaultType::pause});
   }
-  std::string draw_separation() { return separations_.empty() ? "" : dice_.pick(separations_); }
+  std::optional<FaultType> draw_separation() {
+    if (separations_.empty()) return std::nullopt;
+    return dice_.pick(separations_);
+  }
 
   // Clients reach both sides. After a clog or a pause, old messages arrive in a later epoch.
-  void separate(Window window, const std::string& kind) {
-    if (kind == "partition") return add(window, kind, Json::array({quorum_, outsiders_}));
-    if (kind == "crash" || kind == "pause")
-      return add({window.from + instant * 15, window.until}, kind, outsiders_);
-    Json links{{"from", quorum_}, {"to", outsiders_}};
-    if (kind == "lose") links["ratio"] = "1/1";
-    if (dice_.one_in(2)) std::swap(links["from"], links["to"]);
-    add(window, kind, links);
-    std::swap(links["from"], links["to"]);
-    if (kind != "cut") add(window, kind, links);
+  void separate(Window window, FaultType type) {
+    if (type->targets == FaultTraits::Targets::who)
+      return add({window.from + instant * 15, window.until}, type, Parameters::only(outsiders_));
+    const bool is_inward = type->has_ends() && dice_.one_in(2);
+    const Names &from = is_inward ? outsiders_ : quorum_, &to = is_inward ? quorum_ : outsiders_;
+    add(window, type, Parameters::separating(type, from, to));
+    if (type->has_ends() && type != FaultType::cut)
+      add(window, type, Parameters::separating(type, to, from));
   }
 
   // At the end of the window, one node or all nodes lose their memory and their unsynced writes.
@@ -185,11 +187,11 @@ class Epochs : FaultWriter {
     rebooted_ = last_writer_.empty() || dice_.one_in(2) ? dice_.pick(quorum_) : last_writer_;
     witness_ = rebooted_;
     const std::string who = dice_.one_in(2) ? "all" : rebooted_;
-    if (allows("slow_disk") && dice_.one_in(2)) {
+    if (allows(FaultType::slow_disk) && dice_.one_in(2)) {
       const std::string slow = dice_.one_in(3) ? who : rebooted_;
-      add(window, "slow_disk", {{"who", slow}, {"latency", to_text(window.length())}});
+      add(window, FaultType::slow_disk, Parameters().who(slow).latency(window.length()));
     }
-    add({window.until, window.until + instant * 10}, "crash", who);
+    add({window.until, window.until + instant * 10}, FaultType::crash, Parameters::only(who));
   }
 
   Probes probes_;
@@ -197,10 +199,10 @@ class Epochs : FaultWriter {
   std::string witness_;  // has missed or lost something, so the next quorum should include it
   std::string last_writer_, rebooted_;
   Names quorum_, outsiders_;
-  const Names separations_ = allowed_separations();
+  const FaultTypes separations_ = allowed_separations();
 
   // Swarm selection: these hold for all epochs of a run.
-  const std::string usual_separation_ = draw_separation();
+  const std::optional<FaultType> usual_separation_ = draw_separation();
   const Names usual_types_ = draw_types(1);
   const std::uint32_t waits_in_eight_ =
       dice_.pick({attacks_.roles.empty() && restarts_ ? 0U : 6U, 4U, 7U});

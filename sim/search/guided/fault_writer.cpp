@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/hosted/fuzzed_requests.hpp"
 #include "sim/hosted/fuzzing.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
 
@@ -17,15 +18,21 @@ const hosted::Description& description_or_default(const Protocol& protocol) {
 
 }  // namespace
 
-FaultWriter::FaultWriter(Sketch& sketch, const Protocol& protocol, const Strategies& strategies)
+FaultWriter::FaultWriter(DraftSketch& sketch, const Protocol& protocol,
+                         const Strategies& strategies)
     : sketch_(sketch),
       attacks_(*protocol.attacks),
       description_(description_or_default(protocol)),
       strategies_(strategies) {}
 
-bool FaultWriter::allows(std::string_view fault) const {
-  const FaultKind* kind = find_kind(attacks_, fault);
+bool FaultWriter::allows(FaultType type) const {
+  const FaultKind* kind = find_kind(attacks_, type->key);
   return kind != nullptr && kind->on(sketch_.stage);
+}
+
+FaultTypes FaultWriter::allowed(FaultTypes types) const {
+  std::erase_if(types, [&](FaultType type) { return !allows(type); });
+  return types;
 }
 
 bool FaultWriter::uses(Strategy strategy, std::uint32_t rarity) {
@@ -38,26 +45,26 @@ std::uint32_t FaultWriter::minority_size() const {
                                  : (stage.nodes - 1) / 2;
 }
 
-std::vector<Json> FaultWriter::lost_nodes() const {
-  std::vector<Json> lost;
-  for (const Json& fault : sketch_.scenario["faults"]) {
-    if (fault.contains("crash") && !fault.contains("for")) lost.push_back(fault["crash"]);
+std::vector<const DraftFault*> FaultWriter::permanent_crashes() const {
+  std::vector<const DraftFault*> crashes;
+  for (const DraftFault& fault : sketch_.faults) {
+    if (fault.is(FaultType::crash) && !fault.has(FaultKey::length)) crashes.push_back(&fault);
   }
-  return lost;
+  return crashes;
 }
 
 bool FaultWriter::can_lose_node() const {
   const bool needs_quorum = description_.fuzzing.needs_majority;
-  return allows("crash") &&
-         lost_nodes().size() < (needs_quorum ? minority_size() : sketch_.stage.nodes - 1);
+  return allows(FaultType::crash) &&
+         permanent_crashes().size() < (needs_quorum ? minority_size() : sketch_.stage.nodes - 1);
 }
 
 std::uint32_t FaultWriter::next_serial() {
   std::vector<const Json*> used;
-  for (const Json& fault : sketch_.scenario["faults"]) {
+  for (const DraftFault& fault : sketch_.faults) {
     for (const hosted::PayloadType& type : description_.requests) {
-      if (!fault.contains(type.name)) continue;
-      for (const Json& argument : fault[type.name]) used.push_back(&argument);
+      if (fault.name() != type.name) continue;
+      for (const Json& argument : fault.parameters()) used.push_back(&argument);
     }
   }
   for (;;) {
@@ -67,14 +74,16 @@ std::uint32_t FaultWriter::next_serial() {
   }
 }
 
-Json FaultWriter::timing_at(Duration at) { return {{"at", to_text(at)}}; }
-
-Json FaultWriter::timing_of(Window window) {
-  return {{"at", to_text(window.from)}, {"for", to_text(window.length())}};
+DraftFault FaultWriter::timing_of(Window window) {
+  DraftFault timing = DraftFault::at(window.from);
+  timing.set(FaultKey::length, window.length());
+  return timing;
 }
 
-Json FaultWriter::trigger(const std::string& event, Window window) {
-  return {{"when", event}, {"from", to_text(window.from)}, {"until", to_text(window.until)}};
+DraftFault FaultWriter::trigger(std::string subject, std::string event, Window window) {
+  DraftFault timing = DraftFault::on({std::move(subject), std::move(event)}, window.from);
+  timing.set(FaultKey::until, window.until);
+  return timing;
 }
 
 Duration FaultWriter::draw_time(Window window) {
@@ -99,27 +108,36 @@ Names FaultWriter::draw_types(std::size_t most) {
   return draw_some(std::move(types), most);
 }
 
-void FaultWriter::add_timed(Json timing, const std::string& action, Json value) {
-  timing[action] = std::move(value);
-  if (const Json length = timing.value("for", Json()); timing.erase("for") > 0)
-    timing["for"] = length;  // reads better after the action
-  sketch_.scenario["faults"].push_back(std::move(timing));
+void FaultWriter::append(DraftFault fault) {
+  fault.put_last(FaultKey::length);  // reads better after the action
+  sketch_.faults.push_back(std::move(fault));
 }
 
-void FaultWriter::add(Window window, const std::string& action, Json value) {
-  add_timed(timing_of(window), action, std::move(value));
+void FaultWriter::add_timed(DraftFault timing, FaultType type, Parameters parameters) {
+  timing.set_action(type, std::move(parameters));
+  append(std::move(timing));
 }
 
-void FaultWriter::add_request(Json timing, const std::string& node) {
-  const auto types = hosted::generated_requests(*sketch_.stage.format);
+void FaultWriter::add_timed(DraftFault timing, std::string_view name, Parameters parameters) {
+  timing.set_action(name, std::move(parameters));
+  append(std::move(timing));
+}
+
+void FaultWriter::add(Window window, FaultType type, Parameters parameters) {
+  add_timed(timing_of(window), type, std::move(parameters));
+}
+
+void FaultWriter::add_request(DraftFault timing, const std::string& node) {
+  const auto types = hosted::fuzzed_requests(description_);
   if (types.empty()) return;
-  const hosted::PayloadType& type = dice_.pick(types);
-  Json request{{"who", node}};
-  if (!attacks_.roles.empty() && dice_.one_in(3)) request["who"] = attacks_.roles.front();
-  request["who"] = hosted::fit_receiver(sketch_, type.name, request["who"]);
+  const hosted::PayloadType& type = *dice_.pick(types);
+  const bool asks_role = !attacks_.roles.empty() && dice_.one_in(3);
+  Parameters request;
+  request.who(TargetList(
+      hosted::fit_receiver(sketch_, type.name, asks_role ? attacks_.roles.front() : node)));
   const std::uint32_t serial = next_serial();
   for (const hosted::Field& field : type.fields)
-    request[field.name] = hosted::draw_argument(sketch_, field, serial);
+    request.with(field.name, hosted::draw_argument(sketch_, field, serial));
   add_timed(std::move(timing), type.name, std::move(request));
 }
 

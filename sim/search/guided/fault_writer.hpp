@@ -11,12 +11,14 @@
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/search/guided/recipe.hpp"
 #include "sim/world/protocol.hpp"
+#include "sim/world/random_faults/draft_sketch.hpp"
 
 namespace lockstep::sim::guided {
 
 inline constexpr Duration instant(1'000);
 
-using Names = std::vector<std::string>;
+using sim::Names;
+using FaultTypes = std::vector<FaultType>;
 
 struct Window {
   Duration from, until;  // from < until
@@ -26,45 +28,50 @@ struct Window {
 
 class FaultWriter {
  public:
-  FaultWriter(Sketch& sketch, const Protocol& protocol, const Strategies& strategies);
+  FaultWriter(DraftSketch& sketch, const Protocol& protocol, const Strategies& strategies);
 
  protected:
-  [[nodiscard]] bool allows(std::string_view fault) const;
+  [[nodiscard]] bool allows(FaultType type) const;
+  // Those of the kinds that the protocol tolerates.
+  [[nodiscard]] FaultTypes allowed(FaultTypes types) const;
   // True once in `rarity` calls, unless the strategy is switched off.
   [[nodiscard]] bool uses(Strategy strategy, std::uint32_t rarity);
   // The most nodes without which the others still form a quorum.
   [[nodiscard]] std::uint32_t minority_size() const;
-  // The targets of the permanent crashes so far.
-  [[nodiscard]] std::vector<Json> lost_nodes() const;
+  [[nodiscard]] std::vector<const DraftFault*> permanent_crashes() const;
   // Whether the protocol can go on after one more permanent crash.
   [[nodiscard]] bool can_lose_node() const;
   // A number that no request of the scenario has as an argument.
   [[nodiscard]] std::uint32_t next_serial();
 
-  [[nodiscard]] static Json timing_at(Duration at);
-  [[nodiscard]] static Json timing_of(Window window);
-  [[nodiscard]] static Json trigger(const std::string& event, Window window);
+  // These two return the timing of a fault, as DraftFault::at() does.
+  [[nodiscard]] static DraftFault timing_of(Window window);
+  [[nodiscard]] static DraftFault trigger(std::string subject, std::string event, Window window);
 
   [[nodiscard]] Duration draw_time(Window window);
   [[nodiscard]] Names draw_some(Names items, std::size_t most);
   [[nodiscard]] Names draw_names(std::size_t most);
   [[nodiscard]] Names draw_types(std::size_t most);
 
-  void add_timed(Json timing, const std::string& action, Json value);
-  void add(Window window, const std::string& action, Json value);
+  void add_timed(DraftFault timing, FaultType type, Parameters parameters);
+  // For a request, or a kind that is known only by its name.
+  void add_timed(DraftFault timing, std::string_view name, Parameters parameters);
+  void add(Window window, FaultType type, Parameters parameters);
   // One of the requests that do not come from clients, if the protocol has any.
-  void add_request(Json timing, const std::string& node);
+  void add_request(DraftFault timing, const std::string& node);
 
-  Sketch& sketch_;
+  DraftSketch& sketch_;
   const Attacks& attacks_;
   const hosted::Description& description_;
   const Strategies& strategies_;
   Dice& dice_ = sketch_.dice;
   const Duration pace_ = sketch_.stage.beat;  // the typical duration of a fault
   const Duration hop_ = description_.fuzzing.latency;
-  const bool restarts_ = allows("crash") && allows("restart");
+  const bool restarts_ = allows(FaultType::crash) && allows(FaultType::restart);
 
  private:
+  void append(DraftFault fault);
+
   std::uint32_t serial_ = 0;  // the latest result of next_serial()
 };
 

@@ -10,13 +10,12 @@ namespace lockstep::sim::guided {
 namespace {
 
 // Above the numbers of a workload's clients, and of all earlier probes.
-std::uint64_t unused_client(const Json& faults) {
+std::uint64_t unused_client(const DraftFaults& faults) {
   std::uint64_t client = hosted::first_scenario_client;
-  for (const Json& fault : faults) {
-    for (const Json& request : fault) {
-      if (request.contains("client") && request["client"].is_number_unsigned())
-        client = std::max(client, request["client"].get<std::uint64_t>() + 1);
-    }
+  for (const DraftFault& fault : faults) {
+    const Json& request = fault.parameters();
+    if (request.contains("client") && request["client"].is_number_unsigned())
+      client = std::max(client, request["client"].get<std::uint64_t>() + 1);
   }
   return client;
 }
@@ -43,7 +42,7 @@ Probes::Probes(const FaultWriter& writer) : FaultWriter(writer) {
 }
 
 void Probes::write(Duration at, const Names& nodes) {
-  if (writes_.empty() || dice_.one_in(4)) add_request(timing_at(at), nodes.front());
+  if (writes_.empty() || dice_.one_in(4)) add_request(DraftFault::at(at), nodes.front());
   if (writes_.empty()) return;
   const hosted::PayloadType& type = *dice_.pick(writes_);
   if (!description_.service->deduplicates) {
@@ -54,7 +53,7 @@ void Probes::write(Duration at, const Names& nodes) {
     send(at, nodes, name, arguments);
   } else {
     Json arguments = draw_arguments(type);
-    arguments["client"] = unused_client(sketch_.scenario["faults"]);
+    arguments["client"] = unused_client(sketch_.faults);
     arguments["serial"] = 1;
     send(at, nodes, type.name, arguments);
     repeatable_.emplace_back(type.name, std::move(arguments));
@@ -64,7 +63,8 @@ void Probes::write(Duration at, const Names& nodes) {
 void Probes::read(Duration at, const Names& nodes) {
   if (reads_.empty()) return;
   const hosted::PayloadType& type = *dice_.pick(reads_);
-  send(at, draw_some(nodes, 7), type.name, draw_arguments(type));
+  const Json arguments = draw_arguments(type);
+  send(at, draw_some(nodes, 7), type.name, arguments);
 }
 
 bool Probes::overwrites() const {
@@ -97,9 +97,11 @@ void Probes::send(Duration at, const Names& nodes, const std::string& type, cons
     Json receiver = hosted::fit_receiver(sketch_, type, node);
     if (std::ranges::count(who, receiver) == 0) who.push_back(std::move(receiver));
   }
-  Json request{{"who", who.size() == 1 ? who.front() : Json(who)}};
-  request.update(arguments);
-  add_timed(timing_at(at), type, std::move(request));
+  Parameters request;
+  request.who(TargetList(who.size() == 1 ? std::move(who.front()) : Json(std::move(who))));
+  for (const auto& [name, argument] : arguments.get_ref<const Json::object_t&>())
+    request.with(name, argument);
+  add_timed(DraftFault::at(at), type, std::move(request));
 }
 
 }  // namespace lockstep::sim::guided

@@ -7,6 +7,8 @@
 
 #include "sim/scenario/fault_bound.hpp"
 #include "sim/scenario/generated.hpp"
+#include "sim/scenario/read_draft.hpp"
+#include "sim/search/fuzz/draw_draft.hpp"
 #include "sim/search/twins/twins_space.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/random_faults/draw_adversary.hpp"
@@ -19,39 +21,40 @@ namespace {
 constexpr std::uint64_t rounds_stream = 0x726F756E;
 
 // Settings under which the protocol makes progress, in a cluster that tolerates a faulty node.
-std::optional<Sketch> draw_tolerant_cluster(const Protocol& protocol, std::uint64_t seed) {
+std::optional<DraftSketch> draw_tolerant_cluster(const Protocol& protocol, std::uint64_t seed) {
   for (std::uint64_t attempt = 0; attempt < 100; ++attempt) {
     Sketch sketch(mix_seed(seed, rounds_stream, attempt));
     draw_cluster(sketch, protocol, seed);
     if (!protocol.attacks->chooses_culprits) draw_culprits(sketch.dice, sketch.stage);
-    if (has_culprits(sketch.stage)) return sketch;
+    if (has_culprits(sketch.stage)) return DraftSketch(std::move(sketch));
   }
   return std::nullopt;
 }
 
 // Adds a workload, and leaves enough time for the rounds and for progress after them.
-void add_workload(Sketch& sketch, const Attacks& attacks, std::uint32_t rounds, Budget budget) {
+void add_workload(DraftSketch& sketch, const Attacks& attacks, std::uint32_t rounds,
+                  Budget budget) {
   Json& scenario = sketch.scenario;
   scenario.erase("until");  // it would not wait for the rounds
   if (scenario.contains("network")) scenario["network"].erase("loss");
   const Duration beat = sketch.stage.beat, faulty = beat * 4 * (rounds + 1);
   sketch.still = true;
   sketch.calm = beat * 2;
-  scenario["faults"] = Json::array();
-  if (attacks.draw_workload != nullptr) attacks.draw_workload(sketch);
-  if (scenario["faults"].empty()) scenario.erase("faults");
+  sketch.begin_faults();
+  draft_workload(sketch, attacks);
+  if (sketch.faults.empty()) scenario.erase("faults");
   if (attacks.linearizable) scenario["expect"]["linearizable"] = true;
   scenario["calm"]["after"] = to_text(beat * 2);
   scenario["duration"] = to_text(faulty);
   if (budget == Budget::none) return;
-  if (const auto owed = progress_owed_within(read_generated("drawn", scenario))) {
+  if (const auto owed = progress_owed_within(read_draft("drawn", scenario, sketch.faults))) {
     scenario["calm"]["progress_within"] = to_text(*owed);
     scenario["duration"] = to_text(faulty + *owed * (rounds + 1));
   }
 }
 
 // Keeps the cluster, workload and timed faults of a scenario file, and its faulty nodes.
-Sketch sketch_from(const Json& base, std::uint64_t seed, Budget budget, bool has_partitions) {
+DraftSketch sketch_from(const Json& base, std::uint64_t seed, Budget budget, bool has_partitions) {
   Sketch sketch(mix_seed(seed, rounds_stream));
   Json& scenario = sketch.scenario = base;
   for (const char* key : {"sweep", "until", "rounds", "why"}) scenario.erase(key);
@@ -70,7 +73,7 @@ Sketch sketch_from(const Json& base, std::uint64_t seed, Budget budget, bool has
   sketch.stage.clients = parsed.workload.clients;
   sketch.stage.format = parsed.format;
   draw_culprits_for(parsed, sketch.dice, sketch.stage);
-  return sketch;
+  return DraftSketch(std::move(sketch));
 }
 
 std::vector<std::uint32_t> draw_some_rounds(Dice& dice, std::uint32_t count, std::uint32_t rounds) {
@@ -171,20 +174,24 @@ Json draw_byzzfuzz(const Protocol& protocol, const std::optional<Json>& base,
   }
   if (!base) add_workload(*sketch, *protocol.attacks, bounds.rounds, budget);
   add_byzzfuzz_rounds(*sketch, bounds);
-  return sketch->scenario;
+  return written_scenario(sketch->release());
 }
 
 Json draw_by_any_method(const Protocol& protocol, std::uint64_t seed, Budget budget) {
+  return written_scenario(draft_by_any_method(protocol, seed, budget));
+}
+
+Draft draft_by_any_method(const Protocol& protocol, std::uint64_t seed, Budget budget) {
   const Attacks& attacks = *protocol.attacks;
-  const bool byzzfuzz = seed % 4 == 1 && find_kind(attacks, "traitor") != nullptr;
-  const bool twins = seed % 4 == 3 && find_kind(attacks, "twins") != nullptr;
-  const bool composes = seed % 8 == 2 && find_kind(attacks, "traitor") != nullptr;
+  const bool byzzfuzz = seed % 4 == 1 && find_kind(attacks, FaultType::traitor->key) != nullptr;
+  const bool twins = seed % 4 == 3 && find_kind(attacks, FaultType::twins->key) != nullptr;
+  const bool composes = seed % 8 == 2 && find_kind(attacks, FaultType::traitor->key) != nullptr;
   const bool by_rounds =
       protocol.format.byzantine && !attacks.chooses_culprits && (byzzfuzz || twins || composes);
   auto sketch = by_rounds ? draw_tolerant_cluster(protocol, seed) : std::nullopt;
   if (!sketch || (composes && !can_compose(sketch->stage, attacks)) ||
       (twins && most_twins(sketch->stage) == 0))
-    return draw_scenario_for(protocol, seed, budget);
+    return draft_scenario_for(protocol, seed, budget);
   const bool may_separate =
       protocol.format.byzantine->has_rounds && tolerates_round_partitions(protocol.format, attacks);
   Dice& dice = sketch->dice;
@@ -199,7 +206,7 @@ Json draw_by_any_method(const Protocol& protocol, std::uint64_t seed, Budget bud
     const std::uint32_t partitioned = dice.between(0, may_separate ? std::min(rounds, 2U) : 0);
     add_byzzfuzz_rounds(*sketch, {changed, partitioned, rounds});
   }
-  return sketch->scenario;
+  return sketch->release();
 }
 
 }  // namespace lockstep::sim

@@ -7,6 +7,7 @@
 #include "core/base/random.hpp"
 #include "sim/base/process/heartbeat.hpp"
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/read_draft.hpp"
 #include "sim/search/guided/fault_writer.hpp"
 #include "sim/world/registry.hpp"
 
@@ -81,11 +82,11 @@ Duration LiveRun::free_instant(Duration time) const {
   return at;
 }
 
-void LiveRun::add_faults(const Json& faults) {
+void LiveRun::add_faults(std::span<const DraftFault> faults) {
   ParseContext context{*scenario_.format, scenario_.nodes, scenario_.workload.clients,
                        scenario_.duration, &scenario_.network};
   context.kinds = &scenario_.kinds;
-  for (Fault& read : read_faults(Value(scenario_.file, faults), context)) {
+  for (Fault& read : read_draft_faults(scenario_.file, faults, context)) {
     check(scenario_.faults.size() < scenario_.faults.capacity(), "a walk has room for its faults");
     const Fault& fault = scenario_.faults.emplace_back(std::move(read));
     run_->faults.at(fault.from, [this, &fault] { run_->faults.strike(fault); });

@@ -8,11 +8,12 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <utility>
 #include <vector>
 
 #include "sim/hosted/step_observer.hpp"
-#include "sim/scenario/document.hpp"
+#include "sim/scenario/draft.hpp"
 #include "sim/search/walk/abstract_state.hpp"
 #include "sim/world/edited_run.hpp"
 #include "sim/world/step/run_state.hpp"
@@ -51,7 +52,7 @@ class LiveRun final : private Fabric, private RunObserver, private hosted::StepO
   // Since the previous call.
   [[nodiscard]] std::vector<Output> take_outputs() { return std::exchange(outputs_, {}); }
   // REQUIRES: each fault has `at`, from free_instant().
-  void add_faults(const Json& faults);
+  void add_faults(std::span<const DraftFault> faults);
   // The first whole microsecond after `time` at which no event is due yet. A scenario's fault
   // precedes the events of its instant, so a later addition would change their order.
   [[nodiscard]] Duration free_instant(Duration time) const;

@@ -2,11 +2,12 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
 #include <string>
 #include <utility>
 
 #include "sim/hosted/administration/generator.hpp"
-#include "sim/hosted/fuzzing.hpp"
+#include "sim/hosted/fuzzed_requests.hpp"
 
 namespace lockstep::sim::walk {
 namespace {
@@ -40,9 +41,9 @@ Moves::Moves(const FaultWriter& writer, const Style& style, const Plan& plan, Li
       run_(run),
       has_leaders_(std::ranges::any_of(
           attacks_.roles, [](std::string_view role) { return plays(role, "leader"); })),
-      has_requests_(sketch_.stage.format->definition &&
-                    (guided::accepts_probes(description_) ||
-                     !hosted::generated_requests(*sketch_.stage.format).empty())),
+      has_requests_(
+          sketch_.stage.format->definition &&
+          (guided::accepts_probes(description_) || !hosted::fuzzed_requests(description_).empty())),
       probes_(writer) {}
 
 bool Moves::is_over() const {
@@ -68,7 +69,8 @@ bool Moves::time_out(std::uint32_t node) {
     const auto& [name, left] = dice_.pick(timers);
     fired[name] = {left, fired[name].second + 1};
     jumps_[node] = jumps_[node] + left;
-    add_timed(timing_at(soon()), "fire", {{"who", node_name(node + 1)}, {"timer", name}});
+    add_timed(DraftFault::at(soon()), "fire",
+              Parameters().who(node_name(node + 1)).with("timer", name));
     commit();
     settle();
   }
@@ -84,17 +86,16 @@ bool Moves::request(std::uint32_t node, bool is_last) {
 
 void Moves::add_any_request(std::uint32_t node, bool is_last) {
   if (!sketch_.stage.format->definition) return;
-  Json& faults = sketch_.scenario["faults"];
+  DraftFaults& faults = sketch_.faults;
   const bool administers =
       !is_last && !style_.administered.empty() && chance(style_.administration);
   // There may be no node to add. A leader that removes itself soon is none any more.
   for (int tries = administers ? 3 : 0; tries > 0 && faults.size() == committed_; --tries) {
     hosted::draw_administration_request(sketch_, soon(), dice_.pick(style_.administered),
                                         node_name(node + 1));
-    const Json::json_pointer removed("/remove_voter/node");
-    if (faults.size() > committed_ && tries > 1 &&
-        faults.back().value(removed, "") == node_name(node + 1) && !dice_.one_in(4))
-      faults.erase(faults.size() - 1);
+    if (faults.size() > committed_ && tries > 1 && faults.back().name() == "remove_voter" &&
+        faults.back().parameters().value("node", "") == node_name(node + 1) && !dice_.one_in(4))
+      faults.pop_back();
   }
   if (faults.size() == committed_) probes_.write(soon(), names_of({node}));
   commit();
@@ -149,7 +150,7 @@ void Moves::stall(std::uint32_t node) {
   const Duration from = soon();
   const Duration length =
       style_.fires_timers ? style_.hop * dice_.pick({30, 30, 130}) : draw_long_delay();
-  add({from, from + length}, "stall_disk", node_name(node + 1));
+  add({from, from + length}, FaultType::stall_disk, Parameters::only(node_name(node + 1)));
   commit();
   if (!style_.fires_timers) return;
   settle();
@@ -162,8 +163,8 @@ void Moves::hold_answers(const Output& output, const Nodes& reached) {
   Nodes missed = quorum_;
   std::erase_if(missed, [&](std::uint32_t node) { return includes(reached, node); });
   const Duration from = soon();
-  if (is_broadcast && !missed.empty() && allows("cut"))
-    add({from, end_}, "cut", {{"from", names_of(reached)}, {"to", names_of(missed)}});
+  if (is_broadcast && !missed.empty() && allows(FaultType::cut))
+    add({from, end_}, FaultType::cut, Parameters().from(names_of(reached)).to(names_of(missed)));
   Duration delay =
       (end_ - begin_) * dice_.pick({1, 2, 2, 3}) + style_.hop * dice_.pick({0, 4, 8, 16});
   // The request is to be repeated just before the answers arrive, so elections must be over.
@@ -171,8 +172,8 @@ void Moves::hold_answers(const Output& output, const Nodes& reached) {
   if (is_request)
     delay = (end_ - begin_) * dice_.pick({1, 2, 2, 2, 3}) + (last_move_ - style_.hop * 4 - now_);
   if (!style_.fires_timers) delay = draw_long_delay();
-  add({from, end_}, "delay",
-      {{"to", names_of(is_broadcast ? Nodes{output.node} : quorum_)}, {"by", to_text(delay)}});
+  add({from, end_}, FaultType::delay,
+      Parameters().to(names_of(is_broadcast ? Nodes{output.node} : quorum_)).by(delay));
   commit();
   if (!is_broadcast) return;
   LateAnswers& late =
@@ -185,7 +186,7 @@ void Moves::hold_answers(const Output& output, const Nodes& reached) {
 void Moves::reboot(const Nodes& nodes) {
   rebooted_ = nodes.front();
   const Duration at = soon();
-  add({at, at + instant}, "crash", names_of(nodes));
+  add({at, at + instant}, FaultType::crash, Parameters::only(names_of(nodes)));
   commit();
   quiet_at_ = std::max(quiet_at_, at + instant);
 }
@@ -197,20 +198,16 @@ void Moves::separate(const Nodes& inside, Duration until) {
   for (std::uint32_t node = 0; node < nodes_; ++node) {
     if (!includes(inside, node) && !includes(lost_, node)) outside.push_back(node);
   }
-  const std::string& kind = style_.separation;
-  if (outside.empty() || kind.empty()) return;
+  if (outside.empty() || !style_.separation) return;
+  const FaultType type = *style_.separation;
   const Duration from = soon();
   const guided::Window window{from, std::max(until, from) + instant * 2};
-  if (kind == "partition") {
-    add(window, kind, Json::array({Json(names_of(inside)), Json(names_of(outside))}));
-  } else if (kind == "crash" || kind == "pause") {
-    add({from, std::max(until, from + instant)}, kind, names_of(outside));
+  const Names near = names_of(inside), far = names_of(outside);
+  if (type->targets == FaultTraits::Targets::who) {
+    add({from, std::max(until, from + instant)}, type, Parameters::only(far));
   } else {
-    Json links{{"from", names_of(inside)}, {"to", names_of(outside)}};
-    if (kind == "lose") links["ratio"] = "1/1";
-    add(window, kind, links);
-    std::swap(links["from"], links["to"]);
-    add(window, kind, links);
+    add(window, type, Parameters::separating(type, near, far));
+    if (type->has_ends()) add(window, type, Parameters::separating(type, far, near));
   }
   commit();
 }
@@ -231,9 +228,9 @@ Duration Moves::draw_long_delay() {
 Duration Moves::soon() { return latest_fault_ = run_.free_instant(std::max(now_, committed_at_)); }
 
 void Moves::commit() {
-  const auto& all = sketch_.scenario["faults"].get_ref<const Json::array_t&>();
+  const std::span<const DraftFault> all = sketch_.faults;
   if (committed_ == all.size()) return;
-  run_.add_faults(Json::array_t(all.begin() + static_cast<std::ptrdiff_t>(committed_), all.end()));
+  run_.add_faults(all.subspan(committed_));
   committed_ = all.size();
   committed_at_ = latest_fault_;
   quiet_at_ = std::max(quiet_at_, latest_fault_ + instant * 2);

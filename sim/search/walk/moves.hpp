@@ -85,7 +85,7 @@ class Moves : protected guided::FaultWriter {
   void note(const Output& output);
 
   guided::Probes probes_;
-  std::size_t committed_ = sketch_.scenario["faults"].size();
+  std::size_t committed_ = sketch_.faults.size();
   Duration latest_fault_, committed_at_;
   std::vector<NodeView> views_ = std::vector<NodeView>(nodes_);
   std::vector<Duration> jumps_ = std::vector<Duration>(nodes_);  // of each clock, in all

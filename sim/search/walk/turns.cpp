@@ -89,7 +89,7 @@ class Turns : Moves {
   void mislead_leader() {
     const Duration delay = draw_long_delay(), from = soon();
     const Duration length = instant * (1 + std::min(delay, style_.timescale).ns() / 2'000);
-    add({from, from + length}, "delay", {{"to", node_name(leader_ + 1)}, {"by", to_text(delay)}});
+    add({from, from + length}, FaultType::delay, Parameters().to(node_name(leader_ + 1)).by(delay));
     commit();
     run_until(from + length - instant * 2);
     if (leader_ < nodes_) active_at_[leader_] = now_;
@@ -125,7 +125,7 @@ class Turns : Moves {
 
   void choose_quorum(bool is_first) {
     look();
-    if (!restarts_ && !is_first && dice_.one_in(style_.separation.empty() ? 2 : 8)) lose_node();
+    if (!restarts_ && !is_first && dice_.one_in(style_.separation ? 8 : 2)) lose_node();
     quorum_.resize(nodes_);
     std::iota(quorum_.begin(), quorum_.end(), 0U);
     std::erase_if(quorum_, [&](std::uint32_t node) { return includes(lost_, node); });
@@ -152,7 +152,7 @@ class Turns : Moves {
     std::size_t size = nodes_ - minority_size();
     if (nodes_ % 2 == 0 && !description_.byzantine && chance(style_.variety)) size = nodes_ / 2;
     if (!description_.fuzzing.needs_majority) size = dice_.between(1, nodes_);
-    if (style_.separation.empty() || chance(is_first ? (has_leaders_ ? 2 : 4) : style_.variety))
+    if (!style_.separation || chance(is_first ? (has_leaders_ ? 2 : 4) : style_.variety))
       size = nodes_;
     size = std::clamp<std::size_t>(size, 1, quorum_.size());
     // The link to the previous quorum is not always the node that was left out longest.
@@ -171,7 +171,7 @@ class Turns : Moves {
     const std::uint32_t node = leader_ < nodes_ && dice_.one_in(2) ? leader_ : dice_.below(nodes_);
     if (!can_lose_node() || includes(lost_, node)) return;
     lost_.push_back(node);
-    add_timed(timing_at(soon()), "crash", node_name(node + 1));
+    add_timed(DraftFault::at(soon()), FaultType::crash, Parameters::only(node_name(node + 1)));
     commit();
   }
 
@@ -182,18 +182,18 @@ class Turns : Moves {
       reboot(dice_.one_in(6) ? quorum_ : Nodes{dice_.one_in(3) ? dice_.pick(quorum_) : latest});
       run_until(quiet_at_);
     }
-    if (allows("slow_disk") && chance(style_.slow_disks)) {
+    if (allows(FaultType::slow_disk) && chance(style_.slow_disks)) {
       const std::string who = node_name(dice_.pick(quorum_) + 1);
-      add({soon(), end_}, "slow_disk", {{"who", who}, {"latency", to_text(draw_long_delay())}});
+      add({soon(), end_}, FaultType::slow_disk, Parameters().who(who).latency(draw_long_delay()));
     }
-    if (allows("delay") && chance(style_.delays)) {
-      Json messages = Json::object();
+    if (allows(FaultType::delay) && chance(style_.delays)) {
+      Parameters messages;
       if (const Names types = draw_types(1); !types.empty() && !dice_.one_in(4))
-        messages["messages"] = types.front();
-      const char* end = dice_.pick({"from", "to"});
-      messages[end] = node_name(dice_.pick(quorum_) + 1);
-      messages["by"] = to_text(draw_long_delay());
-      add({soon(), end_}, "delay", std::move(messages));
+        messages.messages(types.front());
+      const bool is_sender = dice_.pick({true, false});
+      messages.at_end(is_sender, node_name(dice_.pick(quorum_) + 1));
+      messages.by(draw_long_delay());
+      add({soon(), end_}, FaultType::delay, std::move(messages));
     }
     commit();
   }

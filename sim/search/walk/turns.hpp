@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -35,7 +36,7 @@ struct Style {
   std::uint32_t administration = 0;  // a request is one of `administered`
 
   std::vector<std::string> administered = {};
-  std::string separation = {};  // the fault that separates nodes; empty if none is allowed
+  std::optional<FaultType> separation = {};  // the fault that separates nodes, if one is allowed
   StepKind favourite_kind = 0;
 };
 

@@ -11,8 +11,9 @@
 #include "sim/scenario/byzantine_declaration.hpp"
 #include "sim/scenario/fault_estimates.hpp"
 #include "sim/scenario/fault_limits.hpp"
-#include "sim/scenario/generated.hpp"
+#include "sim/scenario/read_draft.hpp"
 #include "sim/search/fuzz/declared_limits.hpp"
+#include "sim/search/fuzz/draw_draft.hpp"
 #include "sim/search/guided/dense_scenario.hpp"
 #include "sim/search/guided/dense_traitors.hpp"
 #include "sim/search/guided/probes.hpp"
@@ -27,21 +28,23 @@ namespace {
 using guided::instant;
 using guided::Strategy;
 
-bool is_treason(const Json& fault) { return fault.contains("traitor") || fault.contains("twins"); }
+bool is_treason(const DraftFault& fault) {
+  return fault.type()->family == FaultTraits::Family::byzantine;
+}
 
 // A `still` sketch is a whole scenario with a special purpose, and takes no further faults.
-Sketch draw_open_cluster(const Protocol& protocol, std::uint64_t seed) {
+DraftSketch draw_open_cluster(const Protocol& protocol, std::uint64_t seed) {
   for (std::uint64_t stream = 0x7374796C;; ++stream) {
     Sketch sketch(mix_seed(seed, stream));
     draw_cluster(sketch, protocol, seed);
-    if (!sketch.still) return sketch;
+    if (!sketch.still) return DraftSketch(std::move(sketch));
   }
 }
 
-Sketch vary_base(const Task& task, std::uint64_t seed) {
-  Sketch sketch(mix_seed(seed, 0x62617365));
-  sketch.scenario = draw_around(*task.base, seed, Budget::none);
-  const Scenario parsed = read_generated("walk", sketch.scenario);
+DraftSketch vary_base(const Task& task, std::uint64_t seed) {
+  DraftSketch sketch(mix_seed(seed, 0x62617365));
+  sketch.take(task.base->draw(seed, Budget::none));
+  const Scenario parsed = read_draft("walk", sketch.scenario, sketch.faults);
   Stage& stage = sketch.stage;
   stage.nodes = parsed.nodes;
   stage.clients = parsed.workload.clients;
@@ -59,10 +62,10 @@ struct Cluster {
       : sketch(task.base != nullptr ? vary_base(task, seed)
                                     : draw_open_cluster(task.protocol, seed)) {
     sketch.owes = false;  // only now, so that the network is not too slow
-    if (task.base == nullptr) sketch.scenario["faults"] = Json::array();
+    if (task.base == nullptr) sketch.begin_faults();
   }
 
-  Sketch sketch;
+  DraftSketch sketch;
 };
 
 class Walk : Cluster, guided::FaultWriter {
@@ -80,12 +83,13 @@ class Walk : Cluster, guided::FaultWriter {
     if (task.base == nullptr) is_hosted_ ? begin_hosted() : begin_built_in();
   }
 
-  [[nodiscard]] const Json& start() const { return scenario_; }
+  // Leaves the walk without a scenario, until perform() gets one.
+  [[nodiscard]] Draft start() { return sketch.release(); }
 
   // `start` has the campaign's settings.
-  Result perform(Json start, const RunOptions& options) {
-    scenario_ = std::move(start);
-    Result result{{}, read_generated("walk", scenario_), {}, {}};
+  Result perform(Draft start, const RunOptions& options) {
+    sketch.take(std::move(start));
+    Result result{{}, read_draft("walk", scenario_, sketch.faults), {}, {}};
     if (!is_hosted_) {
       style_.hop = std::max(longest_message(result.walked, true), instant * 4);
       style_.sync = style_.hop;
@@ -99,10 +103,10 @@ class Walk : Cluster, guided::FaultWriter {
     Report report;
     const auto save = [&] {
       if (!task_.save) return;
-      Json so_far = scenario_;
+      Json so_far = written_scenario({scenario_, sketch.faults});
       so_far["title"] = title();
       so_far["duration"] = to_text(result.walked.duration);
-      task_.save(in_reading_order(so_far));
+      task_.save(in_reading_order(std::move(so_far)));
     };
     save();
     LiveRun run(result.walked, save);
@@ -118,7 +122,7 @@ class Walk : Cluster, guided::FaultWriter {
                                        : result.outcome.violations.empty() && may_check_liveness());
     if (passed && !checks_liveness && !task_.wants_scenario) return result;
     scenario_["title"] = title();
-    const Json whole =
+    const Draft whole =
         is_hosted_ ? finish_hosted(checks_liveness, report.nodes) : finish_built_in();
     result.scenario = task_.draw(task_.recipe.seed, [&](std::uint64_t) { return whole; });
     return result;
@@ -135,7 +139,7 @@ class Walk : Cluster, guided::FaultWriter {
     style_.favourite = dice_.pick({3U, 6U, 8U});
     style_.stale = style_.requests = 8;
     style_.reboots = uses(Strategy::crashes, 2) ? dice_.pick({2U, 4U, 8U}) : 0;
-    style_.stalls = allows("slow_disk") && dice_.one_in(6) ? 6 : 0;
+    style_.stalls = allows(FaultType::slow_disk) && dice_.one_in(6) ? 6 : 0;
     style_.crowds = description_.byzantine ? 6 : 0;
     style_.insistence = dice_.pick({0U, 0U, 6U});
     style_.administration = dice_.pick({0U, 0U, 8U, 8U, 8U});
@@ -176,13 +180,12 @@ class Walk : Cluster, guided::FaultWriter {
   }
 
   void draw_separation() {
-    guided::Names separations{"partition", "cut", "clog", "lose", "crash", "pause"};
-    std::erase_if(separations, [&](const std::string& kind) {
-      return !allows(kind) || (kind == "crash" && !restarts_);
-    });
+    guided::FaultTypes separations = allowed({FaultType::partition, FaultType::cut, FaultType::clog,
+                                              FaultType::lose, FaultType::crash, FaultType::pause});
+    if (!restarts_) std::erase(separations, FaultType::crash);
     if (separations.empty()) return;
     // A loss happens as a message is sent, and so spares the late messages of earlier turns.
-    if (allows("lose") && allows("delay") && uses(Strategy::priorities, 5)) {
+    if (allows(FaultType::lose) && allows(FaultType::delay) && uses(Strategy::priorities, 5)) {
       style_.holds_answers = true;
       style_.backlog = 6;
       // Other accidents would rarely let the same node ask again.
@@ -192,7 +195,7 @@ class Walk : Cluster, guided::FaultWriter {
         style_.administered.clear();
         changes_voters_ = false;
       }
-      style_.separation = "lose";
+      style_.separation = FaultType::lose;
       return;
     }
     style_.separation =
@@ -229,10 +232,14 @@ class Walk : Cluster, guided::FaultWriter {
     const auto& byzantine = description_.byzantine;
     const bool never_rests = byzantine && byzantine->progress == byzantine::Progress::continuous;
     const bool has_own_clients = description_.service && description_.service->open_clients;
-    if (!allows("clock") || plan_.is_restless || never_rests || has_own_clients) return false;
+    if (!allows(FaultType::clock) || plan_.is_restless || never_rests || has_own_clients)
+      return false;
     if (task_.has_fixed_timing) return false;
-    const Json limited = with_declared_limits(scenario_, task_.protocol.format);
-    return !limited.contains("limits") || !read_generated("walk", limited).limits->bounds_time();
+    if (!scenario_.contains("limits") && hosted::declared_limits(description_).is_null())
+      return true;
+    Draft limited{scenario_, sketch.faults};
+    add_declared_limits(limited.settings, limited.faults, task_.protocol.format);
+    return !read_draft("walk", limited).limits->bounds_time();
   }
 
   [[nodiscard]] Duration longest_walk() const {
@@ -258,9 +265,10 @@ class Walk : Cluster, guided::FaultWriter {
     scenario_["network"] = {{"latency", chance_of(style_.variety * 2)
                                             ? "uniform " + to_text(style_.hop / 8) + ".." + hop
                                             : hop}};
-    stage.fifo = !allows("reorder") || description_.connections;
+    stage.fifo = !allows(FaultType::reorder) || description_.connections;
     if (stage.fifo) scenario_["network"]["ordering"] = "fifo";
-    if (allows("duplicate") && !stage.fifo && style_.variety > 0 && uses(Strategy::duplicates, 6)) {
+    if (allows(FaultType::duplicate) && !stage.fifo && style_.variety > 0 &&
+        uses(Strategy::duplicates, 6)) {
       scenario_["network"]["duplicate"] = "1/3";
       scenario_["network"]["duplicate_by"] = to_text(style_.hop * dice_.pick({20, 300}));
     }
@@ -268,7 +276,7 @@ class Walk : Cluster, guided::FaultWriter {
     if (has_culprits(stage)) guided::add_dense_traitors(sketch, task_.protocol, strategies_);
     if (guided::accepts_probes(description_)) stage.clients = 0;
     if (stage.clients > 0 || (strategies_.needs_clients && description_.service)) draw_clients();
-    scenario_ = with_declared_limits(std::move(scenario_), task_.protocol.format);
+    add_declared_limits(scenario_, sketch.faults, task_.protocol.format);
   }
   bool chance_of(std::uint32_t eighths) { return dice_.below(8) < eighths; }
 
@@ -288,23 +296,24 @@ class Walk : Cluster, guided::FaultWriter {
   void begin_built_in() {
     if (!attacks_.chooses_culprits && survives_treason(attacks_) && !has_culprits(sketch.stage))
       draw_culprits(dice_, sketch.stage);
-    draw_faults(sketch, attacks_);
-    std::erase_if(faults(),
-                  [](const Json& fault) { return !fault.contains("at") || !is_treason(fault); });
+    draft_faults(sketch, attacks_);
+    std::erase_if(sketch.faults, [](const DraftFault& fault) {
+      return !fault.has(FaultKey::at) || !is_treason(fault);
+    });
     sketch.calm = std::max(sketch.calm, pace_ * 4 * style_.turns);
-    if (attacks_.draw_workload != nullptr) attacks_.draw_workload(sketch);
-    add_expectations(sketch, attacks_);
+    draft_workload(sketch, attacks_);
+    draft_expectations(sketch, attacks_);
     if (!can_compose(sketch.stage, attacks_) || !uses(Strategy::composing, 2)) return;
-    std::erase_if(faults(), is_treason);
+    std::erase_if(sketch.faults, is_treason);
     add_composing_traitors(sketch, pace_);
   }
 
-  Json finish_built_in() {
+  Draft finish_built_in() {
     // The workload was drawn for the earlier duration.
     const Duration drawn = parse_duration(scenario_["duration"].get<std::string>()).value();
     const Duration walked = std::max(sketch.calm, latest_start()) + pace_ * 4;
     scenario_["duration"] = to_text(std::max(drawn, walked));
-    return in_reading_order(scenario_);
+    return in_reading_order(sketch.release());
   }
 
   [[nodiscard]] bool may_check_liveness() const {
@@ -320,31 +329,30 @@ class Walk : Cluster, guided::FaultWriter {
   }
 
   // The nodes that are left must recover without the others, which are often those that know most.
-  Json finish_hosted(bool checks_liveness, std::vector<std::uint32_t> nodes) {
+  Draft finish_hosted(bool checks_liveness, std::vector<std::uint32_t> nodes) {
     sketch.calm = std::max(sketch.calm, latest_start() + instant);
     if (checks_liveness && sketch.stage.culprits.empty() && !dice_.one_in(4)) {
       sketch.calm = sketch.calm + instant * 4;  // after the last restart
       if (dice_.one_in(2)) dice_.shuffle(nodes);
       for (const std::uint32_t node : nodes) {
         if (can_lose_node() && !dice_.one_in(8))
-          add_timed(timing_at(sketch.calm), "crash", node_name(node));
+          add_timed(DraftFault::at(sketch.calm), FaultType::crash,
+                    Parameters::only(node_name(node)));
       }
     }
     guided::Recipe recipe = task_.recipe;
     recipe.pace = recipe.timeout = pace_;
-    return guided::finish_dense(task_.protocol, recipe, strategies_, std::move(scenario_),
+    return guided::finish_dense(task_.protocol, recipe, strategies_, sketch.release(),
                                 sketch.calm + instant, checks_liveness);
   }
 
   Duration latest_start() {
     Duration latest;
-    for (const Json& fault : faults()) {
-      const std::string start = fault.value(fault.contains("at") ? "at" : "from", "0 s");
-      latest = std::max(latest, parse_duration(start).value());
+    for (const DraftFault& fault : sketch.faults) {
+      if (!fault.has(FaultKey::random)) latest = std::max(latest, fault.start());
     }
     return latest;
   }
-  Json::array_t& faults() { return scenario_["faults"].get_ref<Json::array_t&>(); }
 
   const Task& task_;
   const Plan& plan_;
@@ -359,7 +367,7 @@ class Walk : Cluster, guided::FaultWriter {
 Result perform(const Task& task, const RunOptions& options) {
   const Plan plan = Plan::from(task.recipe.parent);
   std::optional<Walk> walk;
-  Json start = task.draw(
+  Draft start = task.draw(
       plan.root, [&](std::uint64_t seed) { return walk.emplace(task, plan, seed).start(); });
   return walk.value().perform(std::move(start), options);
 }

@@ -8,6 +8,7 @@
 
 #include "sim/scenario/fault_bound.hpp"
 #include "sim/world/random_faults/attacks.hpp"
+#include "sim/world/random_faults/draft_sketch.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
 
 namespace lockstep::sim {
@@ -16,9 +17,9 @@ namespace {
 enum class Pace : std::uint8_t { mixed, storm, beat };
 
 struct Phase {
-  std::vector<FaultKind> kinds;  // that are on
+  std::vector<const FaultKind*> kinds;  // that are on
   std::vector<std::uint32_t> weights;
-  Json faults = Json::array();
+  DraftFaults faults;
   std::set<std::string_view> remedies;  // what undoes the kinds that were drawn
   Duration now;
   Pace pace = Pace::mixed;
@@ -38,7 +39,7 @@ void choose_kinds(Sketch& sketch, const Attacks& attacks, Phase& phase) {
       const bool rare = !often && kind.undone_by.empty() && kind.ending == Lasts::no;
       const bool on = dice.one_in(3) || often;
       if (!on || !kind.on(sketch.stage)) continue;
-      phase.kinds.push_back(kind);
+      phase.kinds.push_back(&kind);
       phase.weights.push_back(rare ? dice.pick({1u, 2u}) : dice.pick({1u, 2u, 6u}));
     }
   }
@@ -56,25 +57,21 @@ Duration draw_gap(Dice& dice, Duration beat, Pace pace) {
   }
 }
 
-Json draw_time(Sketch& sketch, Phase& phase) {
+DraftFault draw_time(Sketch& sketch, Phase& phase) {
   Dice& dice = sketch.dice;
   const Duration beat = sketch.stage.beat;
-  Json fault = Json::object();
   phase.now = phase.now + draw_gap(dice, beat, phase.pace);
   const std::uint32_t shape = dice.below(20);
-  if (shape >= 3) {
-    fault["at"] = to_text(phase.now);
-    return fault;
-  }
+  if (shape >= 3) return DraftFault::at(phase.now);
+  DraftFault fault;
   const Duration period = dice.duration(beat / 4, beat * 4);
   const Duration until = phase.now + period * dice.between(2, 6);
   if (shape < 2) {
-    fault["every"] = to_text(period);
-    fault["from"] = to_text(phase.now);
-    fault["until"] = to_text(until);
+    fault.set(FaultKey::every, period);
+    fault.set(FaultKey::from, phase.now);
+    fault.set(FaultKey::until, until);
   } else {
-    fault["random"] = {
-        {"times", dice.between(2, 6)}, {"from", to_text(phase.now)}, {"until", to_text(until)}};
+    fault.set_random(dice.between(2, 6), phase.now, until);
   }
   // Half of the time others strike meanwhile.
   sketch.calm = std::max(sketch.calm, until);
@@ -92,34 +89,38 @@ void draw_aim(Sketch& sketch) {
 
 void draw_fault(Sketch& sketch, Phase& phase) {
   Dice& dice = sketch.dice;
-  const FaultKind& kind = phase.kinds[dice.weighted(phase.weights)];
-  Json fault = draw_time(sketch, phase);
-  fault[kind.name] = kind.draw(dice, sketch.stage);
-  const Lasts ending = ending_of(kind, fault[kind.name]);
+  const FaultKind& kind = *phase.kinds[dice.weighted(phase.weights)];
+  DraftFault fault = draw_time(sketch, phase);
+  fault.set_action(kind.name, Parameters(kind.draw(dice, sketch.stage)));
+  const Lasts ending = ending_of(kind, fault.parameters());
+  const Duration beat = sketch.stage.beat;
   if (ending == Lasts::must || (ending == Lasts::may && !dice.one_in(4)))
-    fault["for"] = phase.brief ? dice.span(sketch.stage.beat / 2, sketch.stage.beat * 3)
-                               : dice.span(milliseconds(1), sketch.stage.beat * 8);
+    fault.set(FaultKey::length, phase.brief ? dice.duration(beat / 2, beat * 3)
+                                            : dice.duration(milliseconds(1), beat * 8));
   phase.remedies.insert(kind.undone_by.begin(), kind.undone_by.end());
   phase.spoils = phase.spoils || kind.spoils;
   sketch.loses_writes = sketch.loses_writes || kind.loses_writes;
   phase.faults.push_back(std::move(fault));
 }
 
-void add_at(Phase& phase, Duration at, const char* action, const Json& value) {
-  Json fault = Json::object();
-  fault["at"] = to_text(at);
-  fault[action] = value;
-  phase.faults.push_back(std::move(fault));
+// `action` is a FaultType, or the name of a request.
+void add_at(Phase& phase, Duration at, const auto& action, TargetList who) {
+  phase.faults.emplace_back(DraftFault::at(at))
+      .set_action(action, Parameters::only(std::move(who)));
+}
+
+void add_cut(Phase& phase, Duration at, const std::string& from, const std::string& to) {
+  phase.faults.push_back(DraftFault::at(at, FaultType::cut, Parameters().from(from).to(to)));
 }
 
 // So many at random, by name, and those that are left.
-Json draw_minority(Sketch& sketch, std::uint32_t lost, Json& core) {
+Names draw_minority(Sketch& sketch, std::uint32_t lost, Names& core) {
   std::vector<std::uint32_t> order(sketch.stage.nodes);
   std::iota(order.begin(), order.end(), 1);
   sketch.dice.shuffle(order);
   std::sort(order.begin(), order.begin() + lost);
   std::sort(order.begin() + lost, order.end());
-  Json minority = Json::array();
+  Names minority;
   for (std::uint32_t i = 0; i < sketch.stage.nodes; ++i)
     (i < lost ? minority : core).push_back("n" + std::to_string(order[i]));
   return minority;
@@ -129,18 +130,18 @@ Json draw_minority(Sketch& sketch, std::uint32_t lost, Json& core) {
 // others do. Where every one of the core is somebody's, no leader is heard by all.
 void cut_halfway(Sketch& sketch, Phase& phase) {
   sketch.restless = true;
-  Json core = Json::array();
-  const Json lost = draw_minority(sketch, (sketch.stage.nodes - 1) / 2, core);
+  Names core;
+  const Names lost = draw_minority(sketch, (sketch.stage.nodes - 1) / 2, core);
   if (sketch.dice.one_in(8)) {  // one of them from the leader alone
-    const Json ruler = sketch.stage.roles.front();
-    add_at(phase, sketch.calm, "cut", {{"from", lost.front()}, {"to", ruler}});
-    return add_at(phase, sketch.calm, "cut", {{"from", ruler}, {"to", lost.front()}});
+    const std::string ruler(sketch.stage.roles.front());
+    add_cut(phase, sketch.calm, lost.front(), ruler);
+    return add_cut(phase, sketch.calm, ruler, lost.front());
   }
   const std::size_t most = sketch.dice.one_in(6) ? 1 : (sketch.stage.nodes - 1) / 2;
   for (std::size_t i = 0; i < core.size() && i < most * lost.size(); ++i) {
-    const Json one = lost[i % lost.size()];
-    add_at(phase, sketch.calm, "cut", {{"from", one}, {"to", core[i]}});
-    add_at(phase, sketch.calm, "cut", {{"from", core[i]}, {"to", one}});
+    const std::string& one = lost[i % lost.size()];
+    add_cut(phase, sketch.calm, one, core[i]);
+    add_cut(phase, sketch.calm, core[i], one);
   }
 }
 
@@ -159,50 +160,52 @@ void leave_core(Sketch& sketch, const Attacks& attacks, Phase& phase) {
   const bool halfway = sketch.guarded && dice.below(7) < 2;
   const bool handover = attacks.hand_over != nullptr && dice.one_in(2);
   const std::uint32_t most = dispensable(sketch.stage);
-  Json core = Json::array();
-  const Json lost = draw_minority(sketch, handover || dice.one_in(2) ? most : 1, core);
+  Names core;
+  const Names lost = draw_minority(sketch, handover || dice.one_in(2) ? most : 1, core);
   const bool ruler = !handover && sketch.stage.aim != Aim::some && dice.one_in(2);
-  const Json whom = ruler ? Json(sketch.stage.roles.front()) : lost;
-  add_at(phase, sketch.calm, "heal", "all");
-  const Json back = whom == lost && !halfway ? core : Json("all");
-  add_at(phase, sketch.calm, "restart", back);
-  add_at(phase, sketch.calm, "resume", back);
+  const TargetList role = std::string(sketch.stage.roles.front());
+  const TargetList whom = ruler ? role : lost;
+  add_at(phase, sketch.calm, FaultType::heal, "all");
+  const TargetList back = !ruler && !halfway ? core : TargetList("all");
+  add_at(phase, sketch.calm, FaultType::restart, back);
+  add_at(phase, sketch.calm, FaultType::resume, back);
   if (handover) {
     // Some peace first, and then whoever is about to take over may be among them.
     sketch.calm = sketch.calm + sketch.stage.beat * dice.between(3, 8);
-    add_at(phase, sketch.calm, attacks.hand_over, sketch.stage.roles.front());
+    add_at(phase, sketch.calm, attacks.hand_over, role);
   }
   if (halfway) return cut_halfway(sketch, phase);
   switch (dice.below(sketch.guarded ? 5 : 4)) {
-    case 0: add_at(phase, sketch.calm, "crash", whom); break;
-    case 1: add_at(phase, sketch.calm, "pause", whom); break;
-    case 2: add_at(phase, sketch.calm, "isolate", whom); break;
+    case 0: add_at(phase, sketch.calm, FaultType::crash, whom); break;
+    case 1: add_at(phase, sketch.calm, FaultType::pause, whom); break;
+    case 2: add_at(phase, sketch.calm, FaultType::isolate, whom); break;
     default: {
-      if (!sketch.guarded) return add_at(phase, sketch.calm, "isolate", whom);
-      Json isolate = Json::object();
+      if (!sketch.guarded) return add_at(phase, sketch.calm, FaultType::isolate, whom);
       sketch.restless = true;
-      isolate["who"] = whom;
-      isolate["way"] = dice.pick({"in", "out"});
-      add_at(phase, sketch.calm, "isolate", isolate);
+      phase.faults.push_back(
+          DraftFault::at(sketch.calm, FaultType::isolate,
+                         Parameters().who(whom).with("way", dice.pick({"in", "out"}))));
     }
   }
 }
 
 void undo(Sketch& sketch, Phase& phase) {
-  const bool late_copies = sketch.scenario.value("network", Json()).contains("duplicate_by");
+  const bool late_copies =
+      sketch.scenario.contains("network") && sketch.scenario["network"].contains("duplicate_by");
   if (late_copies && sketch.dice.one_in(2)) {
     // Who comes back catches up while what was said long ago is still heard.
-    add_at(phase, sketch.calm, "restart", "all");
-    add_at(phase, sketch.calm, "resume", "all");
+    add_at(phase, sketch.calm, FaultType::restart, "all");
+    add_at(phase, sketch.calm, FaultType::resume, "all");
     sketch.calm = sketch.calm + sketch.stage.beat * sketch.dice.between(2, 8);
   }
-  if (phase.remedies.contains("heal") || sketch.noisy) add_at(phase, sketch.calm, "heal", "all");
+  if (phase.remedies.contains("heal") || sketch.noisy)
+    add_at(phase, sketch.calm, FaultType::heal, "all");
   if (phase.remedies.contains("restart") || sketch.scenario.contains("down"))
-    add_at(phase, sketch.calm, "restart", "all");
-  if (phase.remedies.contains("resume")) add_at(phase, sketch.calm, "resume", "all");
+    add_at(phase, sketch.calm, FaultType::restart, "all");
+  if (phase.remedies.contains("resume")) add_at(phase, sketch.calm, FaultType::resume, "all");
   for (const std::string_view verb : phase.remedies) {  // the protocol's own
     if (verb != "heal" && verb != "restart" && verb != "resume")
-      add_at(phase, sketch.calm, std::string(verb).c_str(), "all");
+      add_at(phase, sketch.calm, verb, "all");
   }
 }
 
@@ -213,19 +216,24 @@ void draw_betrayal(Sketch& sketch, const Attacks& attacks, Phase& phase) {
   const FaultKind* twins = find_kind(attacks, "twins");
   if (twins != nullptr && (kind == nullptr || dice.one_in(3))) kind = twins;
   if (kind == nullptr) return;
-  Json fault = Json::object();
-  fault["at"] = dice.span(milliseconds(1), std::max(sketch.calm, milliseconds(2)));
-  fault[kind->name] = kind->draw(dice, sketch.stage);
+  DraftFault fault =
+      DraftFault::at(dice.duration(milliseconds(1), std::max(sketch.calm, milliseconds(2))));
+  fault.set_action(kind->name, Parameters(kind->draw(dice, sketch.stage)));
   phase.faults.push_back(std::move(fault));
 }
 
 }  // namespace
 
 void draw_faults(Sketch& sketch, const Attacks& attacks) {
+  through_draft(sketch, [&](DraftSketch& typed) { draft_faults(typed, attacks); });
+}
+
+void draft_faults(DraftSketch& sketch, const Attacks& attacks) {
   Dice& dice = sketch.dice;
   Phase phase;
-  const Json network = sketch.scenario.value("network", Json::object());
-  sketch.stage.fifo = network.value("ordering", "any") == "fifo";
+  const auto network = sketch.scenario.find("network");
+  sketch.stage.fifo =
+      network != sketch.scenario.end() && network->value("ordering", "any") == "fifo";
   choose_kinds(sketch, attacks, phase);
   const Duration beat = sketch.stage.beat;
   phase.pace = dice.pick({Pace::mixed, Pace::storm, Pace::beat});
@@ -234,6 +242,7 @@ void draw_faults(Sketch& sketch, const Attacks& attacks) {
   if (!dice.one_in(3)) phase.now = beat * dice.between(1, 8);  // a leader first, or not even that
   const std::uint32_t most = dice.pick({3u, 16u, 40u});
   const std::uint32_t count = phase.kinds.empty() ? 0 : dice.between(1, most);
+  phase.faults.reserve(count + 8);
   for (std::uint32_t i = 0; i < count; ++i) draw_fault(sketch, phase);
   sketch.calm = std::max(sketch.calm, phase.now) + draw_gap(dice, beat, phase.pace);
   if (sketch.owes) {
@@ -248,11 +257,13 @@ void draw_faults(Sketch& sketch, const Attacks& attacks) {
   if (!sketch.stage.culprits.empty()) draw_betrayal(sketch, attacks, phase);
   if (sketch.stage.always_told != nullptr) {
     const Duration often = std::max(beat / 4, milliseconds(1));
-    phase.faults.push_back({{"every", to_text(often)},
-                            {"until", to_text(std::max(sketch.calm, often * 2))},
-                            {sketch.stage.always_told, "all"}});
+    DraftFault& told = phase.faults.emplace_back();
+    told.set(FaultKey::every, often);
+    told.set(FaultKey::until, std::max(sketch.calm, often * 2));
+    told.set_action(sketch.stage.always_told, Parameters::only("all"));
   }
-  sketch.scenario["faults"] = std::move(phase.faults);
+  sketch.scenario["faults"] = Json::array();
+  sketch.faults = std::move(phase.faults);
 }
 
 }  // namespace lockstep::sim
