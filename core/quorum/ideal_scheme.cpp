@@ -46,8 +46,9 @@ Scheme ideal_scheme() { return {.sign = sign, .verify = verify}; }
 
 SecretKey ideal_secret(std::uint64_t seed, NodeId node) {
   SecretKey secret;
+  const std::uint64_t own = mix_seed(seed, node.value());
   for (std::size_t i = 0; i < secret.bytes.size(); i += 8)
-    put_word(mix_seed(seed, node.value(), i), &secret.bytes[i]);
+    put_word(mix_seed(own, i), &secret.bytes[i]);
   return secret;
 }
 

@@ -59,7 +59,7 @@ class JsonTextWriter {
  private:
   // Appending to a std::string would be a call into the library for every comma.
   [[gnu::always_inline]] char* extend(std::size_t count) {
-    if (size_ + count > text_.size()) text_.resize(2 * (size_ + count) + 128);
+    if (size_ + count > text_.size()) text_.resize(2 * (size_ + count) + 400);
     return text_.data() + std::exchange(size_, size_ + count);
   }
 

@@ -48,6 +48,9 @@ const ProtocolFormat& read_program(const ParserTables& tables, const Value& valu
 const ProtocolFormat& read_protocol(const ParserTables& tables, Reader& top) {
   const Value value = top.need("protocol");
   if (value.json().is_string() && names_program(value.string())) return read_program(tables, value);
+  const auto* const name = value.json().get_ptr<const std::string*>();
+  if (const ProtocolFormat* const found = name != nullptr ? tables.find_format(*name) : nullptr)
+    return *found;
   const std::vector<std::string> names = tables.protocol_names();
   const ProtocolFormat& format = tables.format_named(names[value.choice(names)]);
   if (!format.program.empty())
@@ -86,8 +89,7 @@ Until read_until(Reader reader, const ProtocolFormat& format) {
 }
 
 // Faults and workload name clients, so their number is read ahead of both.
-std::uint32_t peek_clients(Reader& top) {
-  Reader workload = top.object("workload");
+std::uint32_t peek_clients(Reader& workload) {
   const auto clients = workload.take("clients");
   return clients ? static_cast<std::uint32_t>(clients->integer(0, most_clients)) : 0;
 }
@@ -123,12 +125,12 @@ Scenario read_resolved(const ParserTables& tables, const Value& whole, int inden
   scenario.down = read_down(top.take("down"), scenario.nodes);
   scenario.seed = top.integer("seed", scenario.seed, 0, std::numeric_limits<std::uint64_t>::max());
   scenario.duration = top.positive_duration("duration", scenario.duration);
-  scenario.until = read_until(top.object("until"), format);
+  if (const auto until = top.take("until")) scenario.until = read_until(until->object(), format);
 
-  ParseContext context{format, scenario.nodes, peek_clients(top), scenario.duration, nullptr,
+  Reader workload = top.object("workload");
+  ParseContext context{format, scenario.nodes, peek_clients(workload), scenario.duration, nullptr,
                        false,  &tables};
-  scenario.network =
-      read_network(top.object("network"), context, top.object("workload").take("placement"));
+  scenario.network = read_network(top.object("network"), context, workload.take("placement"));
   context.network = &scenario.network;
   context.kinds = &scenario.kinds;
   scenario.disk = read_disk(top.object("disk"));
@@ -146,11 +148,13 @@ Scenario read_resolved(const ParserTables& tables, const Value& whole, int inden
   require_processors_for_faults(top, scenario);
   scenario.doubled = read_doubled(top, scenario);
   scenario.expect = read_expect(top.object("expect"), scenario, context);
-  if (const auto ignore = top.object("expect").take("ignore")) {
+  if (const auto ignore = top.has("expect") ? top.object("expect").take("ignore") : std::nullopt) {
     for (const Value& rule : ignore->items()) scenario.ignore.push_back(rule.string());
   }
-  scenario.sweep = read_sweep(top.object("sweep"));
-  scenario.sweep.twins = read_twins_sweep(top.object("sweep"), context);
+  if (const auto sweep = top.take("sweep")) {
+    scenario.sweep = read_sweep(sweep->object());
+    scenario.sweep.twins = read_twins_sweep(sweep->object(), context);
+  }
   scenario.exploration = read_exploration(top, scenario, context);
   read_edits(top, context, scenario);
   if (const auto fuzz = top.take("fuzz"))
@@ -256,9 +260,12 @@ Scenario read_whole(const ParserTables& tables, Document document, const Overrid
 
 // The other keys that need a Document, `extends` and `without`, are errors without one.
 bool needs_document(const Json& json) {
-  const auto expect = json.find("expect");
-  return json.contains("values") || json.contains("sweep") ||
-         (expect != json.end() && expect->contains("sweep"));
+  if (!json.is_object()) return true;
+  return std::ranges::any_of(json.get_ref<const Json::object_t&>(), [](const auto& member) {
+    const std::string_view key = member.first;
+    return key == "values" || key == "sweep" ||
+           (key == "expect" && member.second.contains("sweep"));
+  });
 }
 
 // Whole programs check their faults as they are written, and their triggers need a path.

@@ -22,6 +22,8 @@ struct ParserTables {
   const std::vector<const FaultSpec*>& (*fault_specs)();
   const FaultSpec* (*find_fault_spec)(std::string_view key);
   const FaultSpec& (*spec_of)(const FaultAction& action);
+  // Null unless format_named() has a protocol of exactly this name that is no program.
+  const ProtocolFormat* (*find_format)(std::string_view name);
 };
 
 [[nodiscard]] Scenario load_scenario(const ParserTables& tables, const std::string& path,

@@ -1,12 +1,23 @@
 // Calls the parser with the registered protocols and with all kinds of faults.
+#include <algorithm>
+
 #include "sim/scenario/format_lookup.hpp"
 #include "sim/scenario/generated.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parser_tables.hpp"
 #include "sim/scenario/read_draft.hpp"
+#include "sim/world/registry.hpp"
 
 namespace lockstep::sim {
+
+// The latest protocol of a name is the one that counts.
+static const ProtocolFormat* find_selectable_format(std::string_view name) {
+  const auto& all = protocols();
+  const auto found = std::find_if(all.rbegin(), all.rend(),
+                                  [&](const Protocol& one) { return one.format.name == name; });
+  return found == all.rend() || !found->format.program.empty() ? nullptr : &format_named(name);
+}
 
 const ParserTables& parser_tables() {
   static constexpr ParserTables tables{.protocol_names = protocol_names,
@@ -14,7 +25,8 @@ const ParserTables& parser_tables() {
                                        .format_of_program = format_of_program,
                                        .fault_specs = fault_specs,
                                        .find_fault_spec = find_fault_spec,
-                                       .spec_of = spec_of};
+                                       .spec_of = spec_of,
+                                       .find_format = find_selectable_format};
   return tables;
 }
 

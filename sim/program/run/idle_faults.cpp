@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/scenario/document.hpp"
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/formats.hpp"
@@ -39,7 +40,7 @@ std::string_view why_void(const Scenario& scenario, const Outcome& outcome,
 }
 
 struct ListedFaults {
-  std::vector<std::string> places;
+  std::vector<std::size_t> places;
   bool needs_running_node = false;
 };
 
@@ -51,7 +52,7 @@ std::map<std::string, ListedFaults> faults_by_kind(const Scenario& scenario) {
     if (fault.when == Fault::When::event && fault.trigger.kind != Trigger::Kind::struck) continue;
     if (corrupts_nobody(fault.action)) continue;
     ListedFaults& listed = kinds[key_of(fault.action)];
-    listed.places.push_back(fmt::format("faults[{}]", i));
+    listed.places.push_back(i);
     listed.needs_running_node = std::holds_alternative<Crash>(fault.action) ||
                                 std::holds_alternative<Pause>(fault.action) ||
                                 std::holds_alternative<Tell>(fault.action);
@@ -83,7 +84,7 @@ void note_idle_traitors(const Scenario& scenario, Outcome& outcome) {
   for (std::size_t i = 0; i < faults; ++i) {
     if (corrupts_nobody(scenario.faults[i].action)) continue;
     if (const auto* traitor = std::get_if<Traitor>(&scenario.faults[i].action)) {
-      for (const Treason& treason : traitor->does) add(treason, fmt::format("faults[{}]", i));
+      for (const Treason& treason : traitor->does) add(treason, join_path("faults", i));
     }
   }
   if (scenario.byzantine) {
@@ -115,9 +116,9 @@ void note_idle_faults(const Scenario& scenario, Outcome& outcome) {
     const bool is_partly = hits > 0 && cause.empty();
     outcome.remarks.add(
         idle_fault,
-        fmt::format("{}{} ({}) had no effect{}; check the times, targets and limits",
+        fmt::format("{}faults[{}] ({}) had no effect{}; check the times, targets and limits",
                     is_partly ? fmt::format("at least {} of ", count - hits) : "",
-                    fmt::join(listed.places, ", "), kind,
+                    fmt::join(listed.places, "], faults["), kind,
                     cause.empty() ? "" : fmt::format(", because {}", cause)),
         kind);
   }

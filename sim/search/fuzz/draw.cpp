@@ -17,7 +17,8 @@
 namespace lockstep::sim {
 namespace {
 
-constexpr const char* drawn_name = "drawn";  // the name of a scenario that is no file yet
+constexpr std::int64_t beats_after_faults = 8;  // unless liveness needs longer
+constexpr const char* drawn_name = "drawn";     // the name of a scenario that is no file yet
 
 void draw_down(Sketch& sketch) {
   if (!sketch.dice.one_in(10)) return;
@@ -88,26 +89,13 @@ void start_some_node(DraftSketch& sketch) {
   scenario.erase("down");
 }
 
-}  // namespace
-
-void add_expectations(Sketch& sketch, const Attacks& attacks) {
-  through_draft(sketch, [&](DraftSketch& typed) { draft_expectations(typed, attacks); });
-}
-
-void draft_expectations(DraftSketch& sketch, const Attacks& attacks) {
-  start_some_node(sketch);
+// Requires the liveness that the protocol owes, and makes the run long enough for it.
+void add_deadlines(DraftSketch& sketch, const Attacks& attacks, Json& expect) {
   Json& scenario = sketch.scenario;
   const Duration beat = sketch.stage.beat;
-  // Long enough for every end of a fault, so that what is owed does not depend on it.
-  scenario["duration"] = to_text(sketch.calm + beat * 100);
-  // A scenario that has its limits continues an earlier run, whose beginning must not change.
-  if (!scenario.contains("limits")) draw_clocks_at_limits(sketch, attacks);
-  add_declared_limits(scenario, sketch.faults, *sketch.stage.format);
   const Scenario parsed = read_draft(drawn_name, scenario, sketch.faults);
   const auto owed = sketch.owes ? recovery_owed_within(parsed) : std::nullopt;
-  Json expect = Json::object();
-  if (attacks.linearizable) expect["linearizable"] = !sketch.loses_writes;
-  Duration rest = beat * 8;
+  Duration rest = beat * beats_after_faults;
   if (owed) {
     const Duration whole(owed->ns() / 1'000'000 * 1'000'000 + 1'000'000);
     expect["recovers_within"] = to_text(whole);
@@ -128,11 +116,37 @@ void draft_expectations(DraftSketch& sketch, const Attacks& attacks) {
     if (owed) scenario["calm"]["stop"] = false;
     rest = std::max(rest, *progress + beat);
   }
-  const bool waits = owed || scenario.contains("calm");
-  const Duration faults_end = std::max(sketch.calm, last_disturbance(parsed).since_start());
-  scenario["duration"] = to_text((waits ? faults_end : sketch.calm) + rest);
+  Duration faults_end = sketch.calm;
+  if (owed || scenario.contains("calm"))
+    faults_end = std::max(faults_end, last_disturbance(parsed).since_start());
+  scenario["duration"] = to_text(faults_end + rest);
   if (owed && parsed.format->definition && parsed.workload.clients > 0)
     end_hosted_workload(sketch, parsed, *owed);
+}
+
+}  // namespace
+
+void add_expectations(Sketch& sketch, const Attacks& attacks) {
+  through_draft(sketch, [&](DraftSketch& typed) { draft_expectations(typed, attacks); });
+}
+
+void draft_expectations(DraftSketch& sketch, const Attacks& attacks) {
+  start_some_node(sketch);
+  Json& scenario = sketch.scenario;
+  const Duration beat = sketch.stage.beat;
+  // Long enough for every end of a fault, so that what is owed does not depend on it.
+  scenario["duration"] = to_text(sketch.calm + beat * 100);
+  // A scenario that has its limits continues an earlier run, whose beginning must not change.
+  if (!scenario.contains("limits")) draw_clocks_at_limits(sketch, attacks);
+  add_declared_limits(scenario, sketch.faults, *sketch.stage.format);
+  Json expect = Json::object();
+  if (attacks.linearizable) expect["linearizable"] = !sketch.loses_writes;
+  // A run that waits for nothing need not be read to know its length.
+  if (sketch.owes || scenario.contains("calm")) {
+    add_deadlines(sketch, attacks, expect);
+  } else {
+    scenario["duration"] = to_text(sketch.calm + beat * beats_after_faults);
+  }
   if (!expect.empty()) scenario["expect"] = std::move(expect);
 }
 

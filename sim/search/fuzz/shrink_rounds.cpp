@@ -151,7 +151,8 @@ std::optional<Demands> demands_of(const Json& json) {
     demands.left_down +=
         std::ssize(round.value("crash", Json())) - std::ssize(round.value("restart", Json()));
   demands.requests = needed_requests(scenario);
-  const auto deadline = parse_duration(json.value(Json::json_pointer("/calm/progress_within"), ""));
+  const auto deadline =
+      parse_duration(json.value("calm", Json::object()).value("progress_within", ""));
   const auto owed = deadline ? progress_owed_within(scenario) : std::nullopt;
   demands.progress = deadline.has_value();
   demands.progress_is_owed = owed && *owed <= *deadline;

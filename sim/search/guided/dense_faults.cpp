@@ -100,11 +100,14 @@ class DenseFaults : FaultWriter {
 
   // The window, divided at up to three random points.
   std::vector<Window> draw_parts() {
-    std::vector<Duration> ends{window_.until};
+    std::vector<Duration> ends;
+    ends.reserve(4);
+    ends.push_back(window_.until);
     for (std::uint32_t points = dice_.pick({0U, 0U, 1U, 3U}); points > 0; --points)
       ends.push_back(dice_.one_in(3) ? draw_early_time() : draw_time(window_));
     std::sort(ends.begin(), ends.end());
     std::vector<Window> parts;
+    parts.reserve(ends.size());
     Duration from = window_.from;
     for (const Duration end : ends) {
       if (end > from) parts.push_back({std::exchange(from, end), end});
@@ -128,20 +131,21 @@ class DenseFaults : FaultWriter {
   void add_bridge(Window window) {
     const Stage& stage = sketch_.stage;
     const std::uint32_t side = minority_size();
-    std::vector<std::string> names = draw_names(stage.nodes);
-    for (const std::uint32_t culprit : stage.culprits) std::erase(names, node_name(culprit));
-    if (side == 0 || names.size() < side * 2 ||
+    std::vector<std::uint32_t> order = draw_order_of_nodes();
+    for (const std::uint32_t culprit : stage.culprits) std::erase(order, culprit);
+    if (side == 0 || order.size() < side * 2 ||
         !(allows(FaultType::partition) || allows(FaultType::clog)))
       return;
     Names left, right;
-    for (std::uint32_t i = 0; i < side * 2; ++i) (i % 2 == 0 ? left : right).push_back(names[i]);
-    if (rivals_.empty()) rivals_ = {names[0], names[1]};
+    for (std::uint32_t i = 0; i < side * 2; ++i)
+      (i % 2 == 0 ? left : right).push_back(node_name(order[i]));
+    if (rivals_.empty()) rivals_ = {left.front(), right.front()};
     const FaultType cut = allows(FaultType::partition) ? FaultType::partition : FaultType::clog;
     add(window, cut, Parameters::separating(cut, left, right));
     if (cut->has_ends()) add(window, cut, Parameters::separating(cut, right, left));
     if (!restarts_ || !uses(Strategy::crashes, 2)) return;
     for (const std::string& type : draw_types(dice_.one_in(2) ? max_rules : 2)) {
-      DraftFault timing = trigger(names.back(), "sends " + type, window);
+      DraftFault timing = trigger(node_name(order.back()), "sends " + type, window);
       timing.set_times(4);
       add_crash(std::move(timing), instant * 10, "it");
     }

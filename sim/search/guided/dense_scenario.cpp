@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -137,7 +138,7 @@ class DenseScenario {
 
  private:
   bool allows(FaultType type) const { return find_kind(attacks_, type->key) != nullptr; }
-  bool has_member(const char* part, const char* key) const {
+  bool has_member(std::string_view part, std::string_view key) const {
     const auto found = scenario_.find(part);
     return found != scenario_.end() && found->contains(key);
   }
@@ -147,7 +148,8 @@ class DenseScenario {
   void take(Draft draft) {
     sketch_.take(std::move(draft));
     stage_.nodes = scenario_["nodes"].get<std::uint32_t>();
-    stage_.clients = scenario_.value(Json::json_pointer("/workload/clients"), 0U);
+    stage_.clients =
+        scenario_.contains("workload") ? scenario_["workload"].value("clients", 0U) : 0U;
     hosted::restore_kinds(sketch_);
   }
 

@@ -26,9 +26,13 @@ std::vector<std::string> field_names(const ProtocolFormat& format) {
   return names;
 }
 
+void add_behaviour(const char* name, Parameters parameters, Json& does) {
+  does.push_back(Parameters().with(name, std::move(parameters).json()).json());
+}
+
 // Changes the fields of that name alike in all messages, so that the victims hear one account.
 void add_consistent_lie(Dice& dice, const ProtocolFormat& format, const std::string& name,
-                        const Json& victims, Json& does) {
+                        const Names& victims, Json& does) {
   std::set<std::string> paths;
   for (const MessageFormat& message : format.messages) {
     for (const std::string& path : message.fields) {
@@ -36,17 +40,21 @@ void add_consistent_lie(Dice& dice, const ProtocolFormat& format, const std::str
     }
   }
   const char* change = dice.pick({"add", "add", "set", "heard"});
-  for (const std::string& path : paths)
-    does.push_back({{"lie", {{"field", path}, {change, 1}, {"to", victims}, {"times", max_lies}}}});
+  for (const std::string& path : paths) {
+    add_behaviour(
+        "lie", Parameters().with("field", path).with(change, 1).to(victims).with("times", max_lies),
+        does);
+  }
 }
 
 // Repeats each statement in the name of every node.
 void add_forged_copies(const Stage& stage, bool on_their_links,
                        const std::vector<std::string>& victims, Json& does) {
   for (std::uint32_t node = 1; node <= stage.nodes; ++node) {
-    Json forge{{"signer", node_name(node)}, {"to", victims}, {"times", max_lies}};
-    if (on_their_links) forge["link"] = true;
-    does.push_back({{"forge", std::move(forge)}});
+    Parameters forge =
+        Parameters().with("signer", node_name(node)).to(victims).with("times", max_lies);
+    if (on_their_links) forge.with("link", true);
+    add_behaviour("forge", std::move(forge), does);
   }
 }
 
@@ -75,7 +83,7 @@ Json draw_deception(Sketch& sketch, const Protocol& protocol) {
         std::ranges::count(protocol.attacks->unreachable, "forged", &Unreachable::witness) == 0;
     add_forged_copies(sketch.stage, links && dice.one_in(2), victims, does);
   }
-  return {{"who", traitors}, {"does", std::move(does)}};
+  return Parameters().who(traitors).with("does", std::move(does)).json();
 }
 
 // Leaves it to the composed messages what some nodes hear from the traitors.
@@ -93,12 +101,18 @@ Json draw_silence(Dice& dice, const Stage& stage) {
 
 // Unlike a fault at 0 s, a round also changes the messages that a node sends as it starts.
 Json as_rounds(const Json& traitor) {
-  Json round{{"repeat", 100}};
+  Json changes;
   for (const Json& behaviour : traitor["does"]) {
-    round["changes"].push_back({{"from", traitor["who"]}});
-    round["changes"].back().update(behaviour);
+    Parameters change = Parameters().from(TargetList(traitor["who"]));
+    for (const auto& [name, value] : behaviour.get_ref<const Json::object_t&>())
+      change.with(name, value);
+    changes.push_back(std::move(change).json());
   }
-  return Json::array({round});
+  Parameters round = Parameters().with("repeat", 100);
+  if (!changes.is_null()) round.with("changes", std::move(changes));
+  Json rounds;
+  rounds.push_back(std::move(round).json());
+  return rounds;
 }
 
 }  // namespace

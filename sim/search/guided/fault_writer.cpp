@@ -1,6 +1,7 @@
 #include "sim/search/guided/fault_writer.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 #include "sim/hosted/fuzzed_requests.hpp"
@@ -96,14 +97,25 @@ Names FaultWriter::draw_some(Names items, std::size_t most) {
   return items;
 }
 
+std::vector<std::uint32_t> FaultWriter::draw_order_of_nodes() {
+  std::vector<std::uint32_t> order(sketch_.stage.nodes);
+  std::iota(order.begin(), order.end(), 1U);
+  dice_.shuffle(order);
+  return order;
+}
+
 Names FaultWriter::draw_names(std::size_t most) {
+  std::vector<std::uint32_t> order = draw_order_of_nodes();
+  order.resize(std::min(order.size(), most));
   Names names;
-  for (std::uint32_t n = 1; n <= sketch_.stage.nodes; ++n) names.push_back(node_name(n));
-  return draw_some(std::move(names), most);
+  names.reserve(order.size());
+  for (const std::uint32_t node : order) names.push_back(node_name(node));
+  return names;
 }
 
 Names FaultWriter::draw_types(std::size_t most) {
   Names types;
+  types.reserve(description_.messages.size());
   for (const hosted::PayloadType& type : description_.messages) types.push_back(type.name);
   return draw_some(std::move(types), most);
 }

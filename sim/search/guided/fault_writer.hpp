@@ -50,6 +50,7 @@ class FaultWriter {
 
   [[nodiscard]] Duration draw_time(Window window);
   [[nodiscard]] Names draw_some(Names items, std::size_t most);
+  [[nodiscard]] std::vector<std::uint32_t> draw_order_of_nodes();
   [[nodiscard]] Names draw_names(std::size_t most);
   [[nodiscard]] Names draw_types(std::size_t most);
 

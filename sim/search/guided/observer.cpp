@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <string_view>
 #include <utility>
 #include <variant>
 
@@ -14,6 +15,7 @@ namespace {
 
 using hosted::JsonTree;
 using hosted::Payload;
+using namespace std::string_view_literals;
 
 constexpr std::uint32_t max_observed_steps = 400;  // later ones are too expensive to reach again
 
@@ -78,7 +80,7 @@ void Observer::note_output(Moment moment, const std::string& kind, const Payload
   digest.bytes(type);
   digest.word(previous.before_restart ? 1 : 0);
   for (const JsonTree& field : body.items) {
-    if (field.key == "signer" || field.key == "signature") continue;
+    if (field.key == "signer"sv || field.key == "signature"sv) continue;
     const JsonTree* before = previous.body.find(field.key);
     digest.word(static_cast<std::uint64_t>(field.kind));
     digest.word(static_cast<std::uint64_t>(before == nullptr ? Relation::unknown

@@ -10,9 +10,10 @@ const Knowledge::Values& values_under(const auto& pools, std::string_view key) {
 }
 
 void append_content(const JsonTree& value, std::string& text) {
-  if (value.key == "signature") return;
+  if (value.key == std::string_view("signature")) return;
   text.append(value.key) += static_cast<char>('A' + static_cast<int>(value.kind));
-  text.append(std::to_string(value.scalar.size())).append(":").append(value.scalar);
+  (text += std::to_string(value.scalar.size())) += ':';
+  text += value.scalar;
   for (const JsonTree& item : value.items) append_content(item, text);
   text += ';';
 }
@@ -58,7 +59,9 @@ void Knowledge::learn(const JsonTree& value, const std::string& path, bool is_pr
 }
 
 std::string Knowledge::identity_of(const JsonTree& statement, const std::string& path) const {
-  std::string text = prototypes_.type_at(path) + " ";
+  std::string text = prototypes_.type_at(path);
+  text.reserve(128);
+  text += ' ';
   for (const JsonTree& item : statement.items) append_content(item, text);
   return text;
 }
@@ -102,7 +105,10 @@ void Knowledge::attest(JsonTree& value, const std::string& path, const std::set<
     if (value.kind == JsonTree::Kind::text && !signatures_.contains(value.scalar))
       value.scalar.erase(value.scalar.rfind(':') + 1);  // keeps the name of a program's type
   }
-  for (JsonTree& item : value.items) attest(item, path_of(item, value, path), faulty, unheard);
+  for (JsonTree& item : value.items) {
+    if (item.kind == JsonTree::Kind::text || !item.items.empty())
+      attest(item, path_of(item, value, path), faulty, unheard);
+  }
 }
 
 void Knowledge::strip(JsonTree& value, const std::string& path,
@@ -111,7 +117,9 @@ void Knowledge::strip(JsonTree& value, const std::string& path,
   if (signer != nobody && !prototypes_.type_at(path).empty() &&
       (faulty.contains(signer) || find(value, path) != nullptr))
     member_of(value, "signature")->scalar.clear();
-  for (JsonTree& item : value.items) strip(item, path_of(item, value, path), faulty);
+  for (JsonTree& item : value.items) {
+    if (!item.items.empty()) strip(item, path_of(item, value, path), faulty);
+  }
 }
 
 }  // namespace lockstep::byzantine

@@ -75,9 +75,14 @@ bool Prototypes::is_signature(const std::string& path) const {
 }
 
 void Prototypes::arrange(JsonTree& value, const std::string& path) const {
-  for (JsonTree& item : value.items) arrange(item, path_of(item, value, path));
+  for (JsonTree& item : value.items) {
+    if (item.kind == JsonTree::Kind::object || !item.items.empty())
+      arrange(item, path_of(item, value, path));
+  }
   const JsonTree* const model = value.kind == JsonTree::Kind::object ? at(path) : nullptr;
-  if (model == nullptr) return;
+  if (model == nullptr ||
+      std::ranges::equal(value.items, model->items, {}, &JsonTree::key, &JsonTree::key))
+    return;
   if (model->find("signature") != nullptr && value.find("signature") == nullptr)
     value.items.push_back(*model->find("signature"));
   if (!std::ranges::is_permutation(value.items, model->items, {}, &JsonTree::key, &JsonTree::key))

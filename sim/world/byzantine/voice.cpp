@@ -1,8 +1,8 @@
 #include "sim/world/byzantine/voice.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <string>
+#include <string_view>
 
 #include "core/text/to_text.hpp"
 #include "sim/scenario/formats.hpp"
@@ -19,13 +19,13 @@ Voice::Voice(const Host& host, const Coalition& coalition, bool records)
 Voice::Result Voice::say(NodeId traitor, const std::vector<NodeId>& to, ParsedMessage message) {
   Result result{.unheard = knowledge_.attest(message, coalition_.members())};
   knowledge_.strip(message.body, message.type, coalition_.members());
-  const Payload written{message.type, message.body.dump()};
+  const Payload written{message.type, records_ ? message.body.dump() : ""};
   knowledge_.attest(message, coalition_.members());
   Payload payload{message.type, message.body.dump()};
   if (declaration_.resign && !declaration_.resign(payload, coalition_.keys())) return result;
   for (const sim::MessageFormat& type : declaration_.messages) {
     const auto is_missing = [&](const std::string& path) {
-      return message.body.find(path.substr(0, path.find('.'))) == nullptr;
+      return message.body.find(std::string_view(path).substr(0, path.find('.'))) == nullptr;
     };
     if (type.name == message.type && std::ranges::any_of(type.fields, is_missing)) return result;
   }
@@ -36,13 +36,13 @@ Voice::Result Voice::say(NodeId traitor, const std::vector<NodeId>& to, ParsedMe
 }
 
 void Voice::record(NodeId traitor, const std::vector<NodeId>& to, const Payload& message) {
-  std::string receivers;
-  for (const NodeId node : to)
-    receivers += fmt::format(R"({}"n{}")", receivers.empty() ? "" : ",", node.value());
-  script_ +=
-      fmt::format(R"({}{{"at":"{}","from":"n{}","to":[{}],"message":{{{}:{}}}}})",
-                  script_.empty() ? "" : ",", to_text(host_.faults.world().now().since_start()),
-                  traitor.value(), receivers, hosted::json_string(message.type), message.body);
+  const auto add = [this](const auto&... parts) { ((script_ += parts), ...); };
+  if (!script_.empty()) add(',');
+  add(R"({"at":")", to_text(host_.faults.world().now().since_start()), R"(","from":"n)",
+      std::to_string(traitor.value()), R"(","to":[)");
+  for (const NodeId& node : to)
+    add(&node == to.data() ? "\"n" : ",\"n", std::to_string(node.value()), '"');
+  add(R"(],"message":{)", hosted::json_string(message.type), ':', message.body, "}}");
 }
 
 }  // namespace lockstep::byzantine
