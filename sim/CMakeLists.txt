@@ -175,6 +175,13 @@ set_source_files_properties(program/common/version.cpp PROPERTIES SKIP_PRECOMPIL
 sim_part(program_run COLD FOLDERS program/run USES results_run arguments)
 sim_part(program_fuzz COLD FOLDERS program/fuzz program/sweep/engines.cpp program/sweep/parallel.cpp program/sweep/slurm.cpp
          USES program_run results_tables sim_walk)
+set(go_instrumenter program/fuzz/code/instrument.go)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${go_instrumenter})
+file(READ ${go_instrumenter} go_text)
+file(CONFIGURE OUTPUT go_instrumenter.cpp @ONLY CONTENT
+     "namespace lockstep::sim::code { extern const char go_instrumenter[] = R\"go(@go_text@)go\"; }\n")
+target_sources(lockstep_program_fuzz PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/go_instrumenter.cpp)
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/go_instrumenter.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 sim_part(program_debug COLD FOLDERS program/debug USES program_run sim_explore)
 file(GLOB debug_parts CONFIGURE_DEPENDS program/debug/page/*)
 set(debug_page ${CMAKE_CURRENT_BINARY_DIR}/debug_page.cpp)

@@ -332,6 +332,9 @@ set_target_properties(python_ring_tests PROPERTIES LOCKSTEP_COMPUTES ON UNITY_BU
 lockstep_test(python.ring default BUILDS python_ring_tests RUN python_ring_tests --test-case-exclude=fuzzed*)
 lockstep_test(python.ring_fuzzed full BUILDS python_ring_tests RUN python_ring_tests --test-case=fuzzed*)
 simulator_test(go default python/go_test.py PACKAGES go)
+simulator_test(coverage default python/coverage_test.py WITH Growth Python PACKAGES coverage lcov)
+simulator_test(coverage.more full python/coverage_test.py WITH PythonEndings Plot Go PACKAGES coverage lcov plot go)
+simulator_test(coverage.cpp full python/coverage_test.py WITH Cpp BUILDS programs PACKAGES lcov)
 simulator_test(adapters.saved default libraries/adapters_test.py PACKAGES pysyncobj etcd-raft libraft
                WITH PySyncObj.test_saved_scenarios Etcd.test_saved_scenarios Libraft.test_saved_scenarios)
 simulator_test(adapters.pysyncobj full libraries/adapters_test.py WITH PySyncObj PACKAGES pysyncobj TIMEOUT 900)

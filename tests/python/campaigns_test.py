@@ -252,7 +252,7 @@ class EngineTests:
         self.assertEqual(shared.pop("shards"), [[1, 7], [8, 14], [15, 20]])
         self.assertAlmostEqual(shared.pop("simulated_seconds"), local.pop("simulated_seconds"))
         self.assertEqual(shared | dict.fromkeys(TIMES), local | dict.fromkeys(TIMES))
-        self.assertEqual(list(self.folder.glob("results/fuzz/bully/*")), [])
+        self.assertEqual([file.name for file in self.folder.glob("results/fuzz/bully/*")], ["growth.csv"])
 
     def test_findings_and_runs_of_all_shards_reach_the_corpus(self):
         self.protocol(PROTOCOL % True)

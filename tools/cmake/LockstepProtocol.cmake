@@ -4,6 +4,10 @@ function(lockstep_protocol)
   add_library(protocol OBJECT ${ARGN})
   target_link_libraries(protocol PUBLIC Lockstep::author)
   target_compile_options(protocol PRIVATE -UNDEBUG)  # an assert is a check, also in a Release build
+  option(LOCKSTEP_COVERAGE "Compile the protocol for `lockstep fuzz --coverage`" OFF)
+  if(LOCKSTEP_COVERAGE)
+    _lockstep_compile_for_gcov(protocol)
+  endif()
 
   # Where Lockstep itself is part of the build, its own programs have the plain target names.
   set(prefix "")
@@ -33,6 +37,22 @@ function(lockstep_protocol)
                  _ZNSt6chrono3_V212system_clock3nowEv _ZNSt6chrono3_V212steady_clock3nowEv)
     target_link_options(${prefix}lockstep PRIVATE LINKER:--wrap=${symbol},--undefined=${symbol})
   endforeach()
+endfunction()
+
+# Only the author's own files are measured. The counters of all headers would make each dump several times slower.
+function(_lockstep_compile_for_gcov target)
+  if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    message(FATAL_ERROR "LOCKSTEP_COVERAGE needs g++; use a new build folder with -DCMAKE_CXX_COMPILER=g++")
+  endif()
+  set(folders ${CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES})
+  if(TARGET lockstep)
+    list(APPEND folders ${lockstep_SOURCE_DIR}/core ${lockstep_SOURCE_DIR}/sim ${lockstep_SOURCE_DIR}/support)
+  endif()
+  list(TRANSFORM folders REPLACE "[][+.*?(){}^$|]" ".")
+  list(JOIN folders "|" folders)
+  target_compile_options(${target} PRIVATE --coverage -O0 -fprofile-abs-path
+                         "-fprofile-exclude-files=^(${folders})/|/include/lockstep/")
+  target_link_options(${target} INTERFACE --coverage LINKER:--undefined=__gcov_dump,--undefined=__gcov_reset)
 endfunction()
 
 # lockstep_unit_tests(SOURCE...) links doctest cases with the protocol. ctest builds them, so they do not slow other builds.

@@ -14,6 +14,7 @@
 #include "sim/hosted/child/in_process.hpp"
 #include "sim/hosted/child/interpreter.hpp"
 #include "sim/hosted/child/mailbox.hpp"
+#include "sim/hosted/child/substitute.hpp"
 #include "sim/scenario/document.hpp"
 
 namespace lockstep::child {
@@ -51,7 +52,9 @@ std::unique_ptr<Connection> start_program(const std::string& program) {
         std::vector<std::string>{"PYTHONHASHSEED=0", "LOCKSTEP_NATIVE=" + native_module()});
   if (access(program.c_str(), X_OK) != 0)
     throw std::runtime_error("is neither a .py file nor executable; try chmod +x");
-  return std::make_unique<Connection>(std::vector{program});
+  const char* const substitute = std::getenv(substitute_variable);
+  return std::make_unique<Connection>(
+      std::vector<std::string>{substitute != nullptr ? substitute : program});
 }
 
 // A JSON null if `read` takes the line.

@@ -72,6 +72,14 @@ bool belongs_to_a_library(std::string_view name) {
   return false;
 }
 
+// libgcov has a few static variables without a prefix. Only a program for `fuzz --coverage` has it.
+bool belongs_to_gcov(std::string_view name) {
+  if (name != "fn_buffer" && !name.starts_with("list_sizes.") &&
+      !name.starts_with("list_size_length."))
+    return false;
+  return std::ranges::count(own_symbols(), "__gcov_root", &VariableSymbol::name) > 0;
+}
+
 // A name that is missing here only costs the time to test a protocol that has no variables.
 bool belongs_to_the_author(std::string_view name) {
   for (const char* prefix : {"lockstep::allocator::", "lockstep::author::", "lockstep::byzantine::",
@@ -79,7 +87,7 @@ bool belongs_to_the_author(std::string_view name) {
                              "lockstep::pbft::built_in::", "lockstep::real::", "completed."}) {
     if (name.starts_with(prefix)) return false;
   }
-  return !belongs_to_a_library(name) && name.find("@GLIBC") == name.npos;
+  return !belongs_to_a_library(name) && !belongs_to_gcov(name) && name.find("@GLIBC") == name.npos;
 }
 
 std::vector<StaticVariable> find_variables() {

@@ -10,9 +10,11 @@
 #include "sim/hosted/child/in_process.hpp"
 #include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/worker_pool.hpp"
+#include "sim/program/fuzz/code/code_coverage.hpp"
 #include "sim/program/fuzz/corpus.hpp"
 #include "sim/program/fuzz/crash_points.hpp"
 #include "sim/program/fuzz/generation.hpp"
+#include "sim/program/fuzz/growth.hpp"
 #include "sim/program/fuzz/programs.hpp"
 #include "sim/program/fuzz/scheduler.hpp"
 #include "sim/program/fuzz/shared_state_sample.hpp"
@@ -110,6 +112,13 @@ RunSummary perform(const CampaignPlan& plan, Generation& generation, const std::
   return summary;
 }
 
+std::string answer_task(const CampaignPlan& plan, Generation& generation, const std::string& task) {
+  if (plan.code_coverage != nullptr) plan.code_coverage->enter_worker();
+  std::string answer = encode_summary(perform(plan, generation, task));
+  if (plan.code_coverage != nullptr) plan.code_coverage->save();
+  return answer;
+}
+
 // A run whose worker has not answered has only an end.
 RunSummary summary_in(const WorkerAnswer& answer) {
   RunSummary summary;
@@ -139,8 +148,13 @@ std::vector<std::uint64_t> states_reached(const guided::Feedback& feedback) {
 }
 
 WorkerPool::Host host_of(const CampaignPlan& plan) {
-  const auto launch = child::find_launch(protocol_named(plan.protocol).format.program);
+  auto launch = child::find_launch(protocol_named(plan.protocol).format.program);
   if (!launch) return {};
+  if (plan.code_coverage != nullptr) {
+    for (const std::string& one : plan.code_coverage->variables())
+      launch->environment.push_back(one);
+    launch->break_even = Duration(INT64_MAX);  // an interpreter that is given up cannot save
+  }
   return std::bind_front(child::work_within_interpreter, *launch);
 }
 
@@ -150,11 +164,8 @@ class Campaign {
       : plan_(plan),
         events_(events),
         result_(plan.protocol),
-        pool_(
-            [this](const std::string& task) {
-              return encode_summary(perform(plan_, generation_, task));
-            },
-            plan.jobs, worker_limits(plan.patience, subject_of(plan)), host_of(plan)),
+        pool_([this](const std::string& task) { return answer_task(plan_, generation_, task); },
+              plan.jobs, worker_limits(plan.patience, subject_of(plan)), host_of(plan)),
         next_(plan.first) {}
 
   guided::Recipe next_recipe() { return scheduler_.next(next_++); }
@@ -262,7 +273,7 @@ class Campaign {
                    const RunSummary& summary) {
     result_.timed_out += answer.progressing ? 1 : 0;
     ++result_.replays;
-    if (is_answered(answer)) add(summary);
+    add(answer, summary, 0);
     if (summary.end.finding()) report(entry, summary.end);
   }
 
@@ -361,7 +372,7 @@ class Campaign {
       return count_second(run, is_same, differing_end(answered));
     }
     ++result_.runs;
-    if (answered) add(summary);
+    add(answer, summary, run.recipe.seed - plan_.first + 1);
     const guided::Feedback& feedback = summary.feedback;
     const Json& learnt = summary.report;
     if (is_for_crash_point(run.recipe) && !learnt.is_null())
@@ -390,7 +401,10 @@ class Campaign {
     report(run.recipe, std::move(otherwise));
   }
 
-  void add(const RunSummary& summary) {
+  void add(const WorkerAnswer& answer, const RunSummary& summary, std::uint64_t run) {
+    result_.lost_runs += is_answered(answer) ? 0 : 1;
+    if (!is_answered(answer)) return;
+    result_.growth->add_run(run, summary);
     result_.simulated_seconds += static_cast<double>(summary.ended.ns()) / 1e9;
     result_.messages += static_cast<double>(summary.delivered);
     result_.steps += static_cast<double>(summary.steps);
@@ -419,6 +433,9 @@ class Campaign {
 };
 
 }  // namespace
+
+CampaignResult::CampaignResult(const std::string& protocol)
+    : coverage(protocol), growth(std::make_shared<Growth>()) {}
 
 void CampaignResult::add_remarks(const Remarks& more) {
   remarks += more;

@@ -30,7 +30,9 @@ constexpr std::uint64_t campaign_search_steps = 300'000;
 constexpr int slow_run_factor = 10;
 constexpr std::size_t campaign_warnings = 20;  // the most in CampaignResult::warnings
 
+class CodeCoverage;
 class Corpus;
+class Growth;
 struct CrashPoints;
 
 struct CampaignPlan {
@@ -52,7 +54,7 @@ struct CampaignPlan {
   std::optional<std::uint64_t> dies, hangs;  // for tests: the run of this seed does
   guided::Strategies strategies = {};
   CampaignSettings settings = {};
-  bool strict = false;  // a check that no run judged makes the campaign undecided
+  bool strict = false;       // a check that no run judged makes the campaign undecided
   Corpus* corpus = nullptr;  // is replayed before the first seed, and gets the new runs
   Part part = Part::whole;
   std::string programs = {};  // the file of `base`, if it is a scenario of unmodified programs
@@ -63,6 +65,7 @@ struct CampaignPlan {
   bool ignores_traitors = false;  // a Byzantine protocol need not meet a faulty node
   Remarks remarks = {};           // on the command line
   Overrides set_in_base = {};  // the values of --set that `base` has, and that its variations keep
+  CodeCoverage* code_coverage = nullptr;  // measures the runs
 };
 
 struct Finding {
@@ -80,7 +83,7 @@ struct Finding {
 };
 
 struct CampaignResult {
-  explicit CampaignResult(const std::string& protocol) : coverage(protocol) {}
+  explicit CampaignResult(const std::string& protocol);
   std::uint64_t runs = 0, twice = 0, undecided = 0, findings = 0;
   double wall_seconds = 0, simulated_seconds = 0, messages = 0, steps = 0;
   std::optional<std::uint64_t> last_seed;        // the highest that was run
@@ -93,7 +96,7 @@ struct CampaignResult {
   NeverSeen never_seen = {};
   std::set<std::string> warnings = {};  // the texts of a few warnings in `remarks`
   CheckList checks = {};
-  bool strict = false;  // as in the plan
+  bool strict = false;                                               // as in the plan
   std::vector<std::pair<std::uint64_t, std::uint64_t>> shards = {};  // first and last seeds
   std::string incomplete = {};  // says which shards are missing; the campaign then cannot pass
   std::uint64_t differed = 0;   // of the runs in `twice`
@@ -101,6 +104,8 @@ struct CampaignResult {
   std::uint64_t points_in_recoveries = 0;  // that the runs for crash points have seen
   Remarks remarks = {};                    // of the runs and replays
   std::uint64_t replays = 0;               // of the corpus; not included in `runs`
+  std::shared_ptr<Growth> growth;          // never null
+  std::uint64_t lost_runs = 0;             // runs and replays whose worker gave no result
 
   void add_remarks(const Remarks& more);
 };

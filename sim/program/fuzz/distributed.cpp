@@ -68,6 +68,7 @@ exec {} fuzz {} --seeds "$seeds" --jobs "$2" --shard-result {}/"$1".json --twice
         std::pair{"--hangs-at", flags.hangs}}) {
     if (value) script += fmt::format(" {} {}", flag, *value);
   }
+  if (flags.coverage) script += " --coverage " + shell_word(*flags.coverage);
   return script + generator_flags(flags) + "\n";
 }
 

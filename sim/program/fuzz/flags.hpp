@@ -13,7 +13,7 @@ struct FuzzFlags {
   std::string seeds, from, byzzfuzz, budget = "majority";
   std::string out = "results/fuzz";
   std::vector<std::string> settings, ignored;
-  std::optional<std::string> junit, corpus;
+  std::optional<std::string> junit, corpus, coverage;
   std::optional<double> minutes;
   std::vector<std::string> without;
   unsigned jobs = 1, twice = 5;

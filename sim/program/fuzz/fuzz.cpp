@@ -18,6 +18,7 @@
 #include "sim/program/common/unused_flags.hpp"
 #include "sim/program/fuzz/campaign.hpp"
 #include "sim/program/fuzz/campaign_remarks.hpp"
+#include "sim/program/fuzz/code/code_coverage.hpp"
 #include "sim/program/fuzz/corpus.hpp"
 #include "sim/program/fuzz/crash_points.hpp"
 #include "sim/program/fuzz/distributed.hpp"
@@ -25,6 +26,7 @@
 #include "sim/program/fuzz/findings.hpp"
 #include "sim/program/fuzz/flags.hpp"
 #include "sim/program/fuzz/generation.hpp"
+#include "sim/program/fuzz/growth.hpp"
 #include "sim/program/fuzz/programs.hpp"
 #include "sim/program/fuzz/shard_result.hpp"
 #include "sim/program/fuzz/shrunk_finding.hpp"
@@ -282,6 +284,8 @@ void refuse_conflicting_flags(const FuzzFlags& flags) {
     }
   };
   if (flags.junit && flags.print) throw BadUsage("--print runs nothing; omit --junit");
+  if (flags.coverage && flags.print) throw BadUsage("--print runs nothing; omit --coverage");
+  if (flags.coverage && flags.coverage->empty()) throw BadUsage("--coverage: expected a file");
   if (flags.corpus && flags.corpus->empty()) throw BadUsage("--corpus: expected a folder");
   if (flags.engine != "parallel")
     refuse({"--sshlogin", "--sshloginfile"}, "requires --engine parallel");
@@ -293,9 +297,17 @@ void refuse_conflicting_flags(const FuzzFlags& flags) {
   }
 }
 
+// A full disk must not hide the campaign's summary.
+void save_growth(const CampaignPlan& plan, const FuzzFlags& flags, const CampaignResult& result) {
+  const fs::path file = fs::path(flags.out) / folder_of_findings(plan) / growth_file_name;
+  if (!write_named_output(file, result.growth->csv(result.runs)))
+    fmt::print(stderr, "warning: {}: cannot write; is the disk full?\n", file.string());
+}
+
 int fuzz(const FuzzFlags& flags) {
   refuse_conflicting_flags(flags);
   if (flags.junit) write_unfinished_junit(*flags.junit, flags.protocol);
+  if (flags.coverage && !flags.shard_result) clear_coverage_file(*flags.coverage);
   CampaignPlan plan = plan_of(flags);
   std::optional<Corpus> corpus;
   if (flags.corpus) {
@@ -303,6 +315,8 @@ int fuzz(const FuzzFlags& flags) {
     plan.corpus = &corpus.emplace(*flags.corpus, plan, writes);
   }
   if (flags.print) return print_scenario(plan, flags);
+  std::optional<CodeCoverage> code;
+  if (flags.coverage) plan.code_coverage = &code.emplace(plan, *flags.coverage);
   if (flags.shard_result)
     return run_campaign_shard(plan, *flags.shard_result) ? exit_pass : exit_interrupted;
   if (!flags.no_write) require_writable(fs::path(flags.out) / folder_of_findings(plan));
@@ -342,6 +356,8 @@ int fuzz(const FuzzFlags& flags) {
   list_tolerance(plan, *result);
   if (result->findings == 0) result->never_seen.list_unanswered_operations(result->checks);
   if (corpus) corpus->save();
+  if (code) code->finish(*result);
+  if (!flags.no_write) save_growth(plan, flags, *result);
   if (shards && result->incomplete.empty()) shards->remove();
   const CampaignSummary summary{plan, *result, findings.found(), flags.settings};
   if (!flags.json && !result->interrupted) print_shrunk_findings(findings.found(), flags);
@@ -436,13 +452,15 @@ Word fuzz_word() {
             "rule requires");
   word.flag("--strict", flags.strict, "exit 2 if a declared check was never judged");
   word.flag("--junit FILE", flags.junit, "also write a JUnit XML report");
+  word.flag("--coverage FILE", flags.coverage,
+            "write the lines and branches of your protocol that ran, in the lcov format");
   word.flag("--json", flags.json, "print only one JSON object");
   add_distribution_flags(word, flags);
   // For tests: the run of this seed aborts, or never ends.
   word.flag("--dies-at SEED", flags.dies, "").hidden = true;
   word.flag("--hangs-at SEED", flags.hangs, "").hidden = true;
   list_first(word, {"--seeds", "--minutes", "--stop-at", "--jobs", "--set", "--ignore", "--strict",
-                    "--verbose", "--out", "--corpus", "--junit", "--json"});
+                    "--verbose", "--out", "--corpus", "--coverage", "--junit", "--json"});
   word.runs([&] { return fuzz(flags); });
   return word;
 }

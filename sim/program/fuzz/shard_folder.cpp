@@ -48,8 +48,9 @@ std::string shard_folder_name(const CampaignPlan& plan, const FuzzFlags& flags) 
   Digest digest;
   digest.bytes(json_text(Json::array(
       {fs::current_path().string(), flags.protocol, flags.seeds, flags.minutes.value_or(0),
-       flags.shards, flags.stop_at.value_or(0), flags.twice, generator_flags(flags), plan.written,
-       fs::file_size(own_path()), fs::last_write_time(own_path()).time_since_epoch().count()})));
+       flags.shards, flags.stop_at.value_or(0), flags.twice, flags.coverage.has_value(),
+       generator_flags(flags), plan.written, fs::file_size(own_path()),
+       fs::last_write_time(own_path()).time_since_epoch().count()})));
   const ProtocolFormat& format = protocol_named(plan.protocol).format;
   const auto add_source = [&](const fs::path& file) {
     digest.bytes(read_whole(file, "check its permissions"));

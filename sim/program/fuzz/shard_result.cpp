@@ -11,8 +11,10 @@
 #include "core/base/digest.hpp"
 #include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/whole_files.hpp"
+#include "sim/program/fuzz/code/code_coverage.hpp"
 #include "sim/program/fuzz/corpus.hpp"
 #include "sim/program/fuzz/findings.hpp"
+#include "sim/program/fuzz/growth.hpp"
 #include "sim/program/fuzz/shard_folder.hpp"
 #include "sim/world/trace/json_text.hpp"
 
@@ -22,9 +24,10 @@ namespace {
 constexpr std::chrono::minutes between_checkpoints{1};
 
 constexpr std::pair<const char*, std::uint64_t CampaignResult::*> shard_counts[] = {
-    {"runs", &CampaignResult::runs},         {"twice", &CampaignResult::twice},
-    {"differed", &CampaignResult::differed}, {"undecided", &CampaignResult::undecided},
-    {"findings", &CampaignResult::findings}, {"timed_out", &CampaignResult::timed_out}};
+    {"runs", &CampaignResult::runs},          {"twice", &CampaignResult::twice},
+    {"differed", &CampaignResult::differed},  {"undecided", &CampaignResult::undecided},
+    {"findings", &CampaignResult::findings},  {"timed_out", &CampaignResult::timed_out},
+    {"lost_runs", &CampaignResult::lost_runs}};
 constexpr std::pair<const char*, double CampaignResult::*> shard_sums[] = {
     {"simulated_seconds", &CampaignResult::simulated_seconds},
     {"wall_seconds", &CampaignResult::wall_seconds},
@@ -60,7 +63,7 @@ std::string shard_checksum(const Json& shard) {
 }
 
 std::string encode_shard(const CampaignPlan& plan, const CampaignResult& result, const Json& found,
-                         bool has_finished) {
+                         bool has_ended) {
   Json new_runs = Json::array();
   if (plan.corpus != nullptr) {
     for (const guided::CoveringRun& run : plan.corpus->new_runs())
@@ -68,10 +71,11 @@ std::string encode_shard(const CampaignPlan& plan, const CampaignResult& result,
   }
   Json shard{{"first_seed", plan.first},
              {"last_seed", result.last_seed.value_or(plan.first)},
-             {"interrupted", !has_finished},
+             {"interrupted", !has_ended || result.interrupted},
              {"first_undecided", result.first_undecided.value_or(0)},
              {"undecided_text", result.undecided_text},
              {"coverage", result.coverage.counts()},
+             {"growth", result.growth->firsts()},
              {"judged", result.judged.json()},
              {"checks", result.checks.json()},
              {"seen", result.never_seen.seen()},
@@ -82,6 +86,9 @@ std::string encode_shard(const CampaignPlan& plan, const CampaignResult& result,
              {"new_runs", new_runs}};
   for (const auto& [key, member] : shard_counts) shard[key] = result.*member;
   for (const auto& [key, member] : shard_sums) shard[key] = result.*member;
+  // Until the end, the workers may be writing the counters.
+  if (has_ended && plan.code_coverage != nullptr)
+    shard["code"] = plan.code_coverage->shard_result();
   const std::string checksum = shard_checksum(shard);
   shard["checksum"] = checksum;
   return json_text(shard);
@@ -122,7 +129,7 @@ bool run_campaign_shard(const CampaignPlan& plan, const std::filesystem::path& f
   const CampaignResult result = run_campaign(plan, events);
   const NotesInterrupts repeated_signals;  // an engine may send several
   write_whole(result.interrupted ? own_file + stopped_shard_extension : file.string(),
-              encode_shard(plan, result, found, !result.interrupted), writer_mark());
+              encode_shard(plan, result, found, true), writer_mark());
   std::filesystem::remove(own_file + running_shard_extension);
   return !result.interrupted;
 }
@@ -145,6 +152,8 @@ void merge_campaign_shard(const Json& shard, const CampaignPlan& plan, const Cam
     total.undecided_text = shard.at("undecided_text").get<std::string>();
   }
   total.coverage.add_counts(shard.at("coverage"));
+  total.growth->add_shard(shard.at("growth"), shard.at("runs").get<std::uint64_t>());
+  if (plan.code_coverage != nullptr) plan.code_coverage->add_shard(shard.value("code", Json()));
   total.judged += CheckEvidence::from_json(shard.at("judged"));
   total.checks += CheckList::from_json(shard.at("checks"));
   total.never_seen.add(shard.at("seen"));

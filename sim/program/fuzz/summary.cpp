@@ -9,9 +9,11 @@
 
 #include "sim/program/common/repeated_reason.hpp"
 #include "sim/program/fuzz/campaign_remarks.hpp"
+#include "sim/program/fuzz/code/code_coverage.hpp"
 #include "sim/program/fuzz/corpus.hpp"
 #include "sim/program/fuzz/crash_points.hpp"
 #include "sim/program/fuzz/fault_effects.hpp"
+#include "sim/program/fuzz/growth.hpp"
 #include "sim/program/fuzz/programs.hpp"
 #include "sim/program/fuzz/strategies.hpp"
 #include "sim/program/fuzz/subject.hpp"
@@ -72,6 +74,8 @@ std::string why_undecided(const CampaignPlan& plan, const CampaignResult& result
   if (result.undecided == result.runs) return "every run was undecided";
   if (std::string gap = unchecked_model(plan, result.checks); !gap.empty()) return gap;
   if (std::string gap = result.never_seen.operation_gap(); !gap.empty()) return gap;
+  if (plan.code_coverage != nullptr && !plan.code_coverage->problem().empty())
+    return plan.code_coverage->problem();
   if (!result.strict) return {};
   const std::string objection = objection_to_idle_campaign(plan, result);
   return objection.empty() ? result.checks.strict_objection() : objection;
@@ -155,6 +159,7 @@ Json CampaignSummary::json() const {
            {"sim_seconds_per_s", result.simulated_seconds / result.wall_seconds},
            {"messages_per_s", result.messages / result.wall_seconds},
            {"coverage", result.coverage.json()},
+           {"growth", result.growth->json(result.runs)},
            {"never_seen", result.never_seen.json(protocol_named(plan.protocol))},
            {"warnings", texts_of(remarks_for_user(plan, result), Severity::warning)},
            {"remarks", remarks_of(plan, result).json()},
@@ -167,6 +172,7 @@ Json CampaignSummary::json() const {
   if (const std::string why = why_undecided(plan, result); !why.empty()) out["reason"] = why;
   if (plan.crash_points) out["crash_points"] = crash_point_coverage(plan, result);
   if (plan.corpus != nullptr) out["corpus"] = plan.corpus->json();
+  if (plan.code_coverage != nullptr) out["code_coverage"] = plan.code_coverage->json();
   if (!result.shards.empty()) out["shards"] = result.shards;
   if (!result.incomplete.empty()) out["incomplete"] = result.incomplete;
   if (findings.lowest_seed) out["lowest_seed_found"] = *findings.lowest_seed;
@@ -192,7 +198,7 @@ std::string CampaignSummary::text(bool verbose) const {
                      result.messages / wall, result.twice);
   if (subject_of(plan).starts_processes && result.twice > 0)
     out += fmt::format(", and {} of them repeated exactly", result.twice - result.differed);
-  out += "\n";
+  out += "\n" + result.growth->text(result.runs);
   if (!result.shards.empty()) {
     out += "seeds of the shards:";
     for (const auto& [first, last] : result.shards) out += fmt::format(" {}..{}", first, last);
@@ -204,8 +210,10 @@ std::string CampaignSummary::text(bool verbose) const {
   for (const std::string& line : remark_lines(plan, result, verbose)) out += line + "\n";
   if (!settings.empty()) out += fmt::format("settings: {}\n", fmt::join(settings, ", "));
   out += never_seen_text(plan, result);
-  out += "judged: " + result.judged.text() + "\n" + checks_text(plan, result, verbose);
   const std::string why = why_undecided(plan, result);
+  if (plan.code_coverage != nullptr && (why.empty() || why != plan.code_coverage->problem()))
+    out += plan.code_coverage->text();
+  out += "judged: " + result.judged.text() + "\n" + checks_text(plan, result, verbose);
   if (!why.empty() && !is_repeated_by_warning(why, result.checks, result.checks.warnings(false)))
     out += why + "\n";
   return out + fmt::format("verdict: {}  seeds: {}..{}  undecided: {}  findings: {}{}\n",

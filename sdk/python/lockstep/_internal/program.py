@@ -220,6 +220,9 @@ class Program:
             self.session = SearchSession(protocol, command, self.call, inspector)
             self.runs += 1
             return None
+        if op == "coverage" and "log" in command:  # without a log, it only lets the Recorder save
+            from .measuring import report
+            return report(command["log"], os.path.dirname(self.path))
         method = getattr(self.session, "op_" + op, None)
         if method and self.session and self.session.inspector:
             method = functools.partial(self.session.answer_inspected, self.session.inspector, method)

@@ -55,6 +55,9 @@ def serve(path: str) -> None:
 
     determinism.is_simulated = True
     program = Program(os.path.abspath(path), call)
+    if log := os.environ.get("_LOCKSTEP_COVERAGE_LOG"):
+        from .measuring import Recorder
+        setattr(program, "respond", Recorder(program.path, log, program.respond).respond)
     sys.path.insert(0, os.path.dirname(program.path))
     if not os.environ.get("PYTHONBREAKPOINT"):
         setattr(sys, "breakpointhook", lambda *, header=None: program.debugger.enter(sys._getframe(1), header))

@@ -1,5 +1,6 @@
 """A figure for results that came without a spec: what most people would ask of them first."""
 
+import os
 import pathlib
 from typing import Any
 
@@ -9,13 +10,24 @@ from .._internal.installation import COMMAND
 from .kinds.roles import COLOURS, MOST_LANES
 
 RUN_KINDS = ("messages", "over_time", "roles", "heat")
+GROWTH_FILE, GROWTH_COLUMNS = "growth.csv", ("run", "states", "events", "fault_cases")
+
+
+def has_growth(file: pathlib.Path) -> bool:
+    """Whether this is the table that `fuzz` writes. A user's own table may have the same name."""
+    if file.suffix.lower() != ".csv" or not file.is_file() or not os.access(file, os.R_OK):
+        return False
+    with file.open("rb") as content:
+        return content.readline(100).rstrip() == ",".join(GROWTH_COLUMNS).encode()
 
 
 def what_is(path):
-    """run, matrix, spec or table."""
+    """run, growth, matrix, spec or table."""
     path = pathlib.Path(path)
     if results.run_at(path):
         return "run"
+    if has_growth(path / GROWTH_FILE if path.is_dir() else path):
+        return "growth"
     if path.is_dir() or path.suffix.lower() != ".json":
         return "table"
     content = spec.parse_json(path)
@@ -64,6 +76,12 @@ def for_region_table(path: results.Place, problem: str) -> tuple[str, dict[str, 
     wide = len(matrices.of_region_table(path, problem)[0]) > 5
     stem = pathlib.Path(path).stem
     return f"{stem}-heat", {"kind": "heat", "title": labels.literal(stem), "size": "page" if wide else "column"}
+
+
+def for_growth(place: results.Place) -> tuple[str, dict[str, Any]]:
+    path = pathlib.Path(os.path.abspath(place))
+    name = path.name if path.is_dir() else path.parent.name if path.name == GROWTH_FILE else path.stem
+    return f"{name}-growth", {"kind": "growth", "title": labels.literal(f"What the campaign reached: {name}")}
 
 
 def for_matrix(path):

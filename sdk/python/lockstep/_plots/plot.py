@@ -53,8 +53,8 @@ def words_of_looks(options: argparse.Namespace) -> list[str]:
 def parser():
     made = Parser(prog="lockstep plot", allow_abbrev=False, description=(
         "Plot results, either from a plot spec (docs/how-to/plot.md) or directly from a sweep "
-        "folder, a runs.csv, a run folder, a regions file or the output of fuzz --json. Also writes NAME.csv with the "
-        "plotted data and NAME.cmd with the command that recreates the plot."))
+        "folder, a runs.csv, a run folder, a regions file, a campaign's folder or the output of fuzz --json. Also "
+        "writes NAME.csv with the plotted data and NAME.cmd with the command that recreates the plot."))
     made.add_argument("inputs", nargs="+", type=results.of_word, metavar="SPEC|RESULTS",
                       help="an optional plot spec, then the results to plot (default: those the spec names); "
                       "NAME=RESULTS labels a sweep in the plot")
@@ -166,7 +166,9 @@ def chosen(inputs, asked):
         if key in asked:
             raise UserError(f"--{key} is for sweeps and distributions, and this plot of {first} is neither; "
                             "leave it out")
-    if what == "matrix":
+    if what == "growth" or asked.get("kind") == "growth" and what == "matrix":
+        name, made = choose.for_growth(first)
+    elif what == "matrix":
         name, made = choose.for_matrix(first)
     else:
         if rest:
@@ -204,7 +206,7 @@ def main(words, repeats_remarks=True):
     paths = output.write(made, found, drawn, pathlib.Path(options.out) / (options.name or name),
                          options.format, command_of(options))
     warn_of_results(found, drawn, sources)
-    if repeats_remarks:
+    if repeats_remarks and found.kind != "growth":
         remarks.repeat(sources)
     if drawn.pooled:
         print(f"lockstep: pooled over {' and '.join(drawn.pooled)}; --where COLUMN=VALUE picks one value",

@@ -374,9 +374,13 @@ def saturation_keys(reader: Reader) -> dict[str, Any]:
             "value": quantity(reader, "value"), "by": series(reader, "by"), "panels": series(reader, "panels")}
 
 
+def growth_keys(reader: Reader) -> dict[str, Any]:
+    return {"log": reader.boolean("log", True)}
+
+
 KEYS = {"ecdf": ecdf_keys, "bands": bands_keys, "box": box_keys, "over_time": over_time_keys,
         "roles": roles_keys, "heat": heat_keys, "lines": lines_keys, "messages": window_keys,
-        "saturation": saturation_keys, "bar": lines_keys, "histogram": histogram_keys}
+        "saturation": saturation_keys, "bar": lines_keys, "histogram": histogram_keys, "growth": growth_keys}
 
 
 def data_of(reader: Reader) -> list[tuple[str, str]]:
