@@ -91,7 +91,7 @@ class PlotPoint {
     const std::string value = (*this)[column];
     const bool is_partial = !value.empty() && count("n") < count("n_total");
     return fmt::format(
-        "{}{}{}{}", !value.empty() && count("n_lower_bounds") > 0 ? lower_bound_mark.sign : "",
+        "{}{}{}{}", !value.empty() && count("n_lower_bounds") > 0 ? bounded_mark.sign : "",
         value.empty() ? no_value_text : rounded_cell(value), is_partial ? partial_mark.sign : "",
         count("n_not_passed") > 0 ? not_passed_mark.sign : "");
   }

@@ -19,7 +19,7 @@ struct ValueMark {
   const char* sign;
   const char* meaning;
 };
-inline constexpr ValueMark lower_bound_mark{"≥", "a lower bound"};
+inline constexpr ValueMark bounded_mark{"≥", "a lower bound"};
 inline constexpr ValueMark partial_mark{"*", "some runs or operations have no value"};
 inline constexpr ValueMark not_passed_mark{"†", "some runs did not pass"};
 

@@ -79,7 +79,7 @@ std::string key_of_marks(const std::vector<PlotValues>& plots) {
     for (std::size_t r = 1; r < table.rows.size(); ++r)
       values += fmt::format("{}", fmt::join(table.rows[r].begin() + 1, table.rows[r].end(), ""));
   }
-  for (const auto& [sign, meaning] : {lower_bound_mark, partial_mark, not_passed_mark}) {
+  for (const auto& [sign, meaning] : {bounded_mark, partial_mark, not_passed_mark}) {
     if (values.find(sign) != values.npos)
       key += fmt::format("{}{}: {}", key.empty() ? "" : "; ", sign, meaning);
   }
