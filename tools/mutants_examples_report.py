@@ -5,6 +5,7 @@ import math
 import pathlib
 import platform
 import re
+from collections import Counter
 from dataclasses import asdict, dataclass
 from statistics import median_high
 
@@ -71,16 +72,17 @@ class Results:
         folder.mkdir(parents=True, exist_ok=True)
         self.page, self.data = folder / "example_bugs.md", folder / "example_bugs.json"
         earlier = json.loads(self.data.read_text(encoding="utf-8")) if self.data.exists() else {}
+        self.processors: dict[str, str] = earlier.get("processors", {})  # by the name of a bug or a protocol
         self.correct = {name: Campaign(**row) for name, row in earlier.get("correct", {}).items()}
         self.bugs = {name: BugResult(**row | {"campaigns": [Campaign(**one) for one in row["campaigns"]]})
                      for name, row in earlier.get("bugs", {}).items() if name in existing}
 
     def add_correct(self, protocol: str, campaign: Campaign) -> None:
-        self.correct[protocol] = campaign
+        self.correct[protocol], self.processors[protocol] = campaign, processor()
         self._save()
 
     def add_bug(self, name: str, result: BugResult) -> None:
-        self.bugs[name] = result
+        self.bugs[name], self.processors[name] = result, processor()
         self._save()
 
     @property
@@ -92,20 +94,25 @@ class Results:
         return f"{sum(found)} of {len(found)} bugs found"
 
     def _save(self) -> None:
-        data = json.dumps({"bugs": self.bugs, "correct": self.correct}, default=asdict, indent=1, sort_keys=True)
+        hosts = {name: self.processors.get(name, "an unknown processor") for name in (*self.bugs, *self.correct)}
+        usual, *others = (host for host, _ in Counter(sorted(hosts.values())).most_common())
+        marks = {usual: ""} | {host: f" ({number})" for number, host in enumerate(others, 1)}
+        data = json.dumps({"bugs": self.bugs, "correct": self.correct, "processors": hosts}, default=asdict, indent=1,
+                          sort_keys=True)
         self.data.write_text(data + "\n", encoding="utf-8")
         lines = ["# Known bugs of the example protocols", "",
-                 f"Measured with `./lockstep mutants examples` on {processor()}.",
+                 f"Measured with `./lockstep mutants examples` on {usual}.",
+                 *(f"The times marked{marks[host]} were measured on {host}." for host in others),
                  "The manual describes [the method](../docs/reference/example_protocols.md#measure-the-fuzzer).",
                  "The set `unseen` [no longer counts as unseen](../docs/reference/example_protocols.md#known-bugs)."]
         for name in self.sets:
             lines += ["", f"## The set `{name}`", "", f"{self.total(name)}.", "",
                       "| Bug | Mistake | Median seeds | Median CPU seconds | Seeds of each campaign | Found by |",
                       "|---|---|--:|--:|---|---|"]
-            lines += [f"| `{bug}` | {row.title} | {row.median_seeds} | {row.median_cpu_seconds} | {row.seeds} | "
-                      f"{row.rules} |" for bug, row in sorted(self.bugs.items()) if row.set == name]
+            lines += [f"| `{bug}` | {row.title} | {row.median_seeds} | {row.median_cpu_seconds}{marks[hosts[bug]]} | "
+                      f"{row.seeds} | {row.rules} |" for bug, row in sorted(self.bugs.items()) if row.set == name]
         if self.correct:
             lines += ["", "## Correct protocols", "", "| Protocol | Runs | CPU seconds | Result |", "|---|--:|--:|---|"]
-            lines += [f"| `{name}` | {row.runs} | {row.cpu_seconds:.0f} | {row.outcome} |"
+            lines += [f"| `{name}` | {row.runs} | {row.cpu_seconds:.0f}{marks[hosts[name]]} | {row.outcome} |"
                       for name, row in sorted(self.correct.items())]
         self.page.write_text("\n".join(lines) + "\n", encoding="utf-8")

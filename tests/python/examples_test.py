@@ -76,6 +76,15 @@ class Examples(Project):
         page = (self.folder / "example_bugs.md").read_text()
         self.assertRegex(page, "(?s)development.*1 of 1.*`a`.*other.*0 of 1.*`b`")
 
+    def test_a_row_keeps_the_processor_that_measured_it(self):
+        for name in "ab":
+            Results(self.folder, set("abc")).add_bug(name, result(1))
+        data = self.folder / "example_bugs.json"
+        data.write_text(json.dumps(json.loads(data.read_text()) | {"processors": dict.fromkeys("ab", "an abacus")}))
+        Results(self.folder, set("abc")).add_bug("c", result(1))
+        self.assertRegex((self.folder / "example_bugs.md").read_text(),
+                         r"(?s)on an abacus.*marked \(1\).*`b` \| t \| 1 \| 0.1 \|.*`c` \| t \| 1 \| 0.1 \(1\)")
+
     def test_the_cpu_limit_counts_an_orphan(self):
         program = ("import os, signal, time\n"
                    "signal.signal(signal.SIGINT, signal.default_int_handler)\n"
