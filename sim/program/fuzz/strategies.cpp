@@ -7,6 +7,7 @@
 #include <map>
 
 #include "sim/program/fuzz/strategy_parts.hpp"
+#include "sim/world/registry.hpp"
 
 namespace lockstep::sim {
 
@@ -29,7 +30,10 @@ bool is_guided(const CampaignPlan& plan) {
 guided::Strategies strategies_of(const CampaignPlan& plan) {
   guided::Strategies strategies = plan.strategies;
   if (!fixed_path(plan, {"workload"}).empty()) strategies.needs_clients = true;
-  if (!obstacle_to_probes(plan).empty()) strategies.without.emplace_back("epochs");
+  if (!obstacle_to_probes(plan).empty())
+    strategies.without.insert(strategies.without.end(), {"epochs", "takeovers"});
+  // The planted bugs of the built-in protocols were measured without eclipses.
+  if (is_built_in(plan.protocol)) strategies.without.emplace_back("eclipses");
   return strategies;
 }
 

@@ -26,8 +26,8 @@ void with_members(T& value, auto& each) {
     each(end, digest, steps, delivered, ended, judged, checks, remarks, struck, signs, seen,
          feedback, report, difference);
   } else if constexpr (Is<T, guided::Recipe>) {
-    auto& [seed, method, pace, parent, branch, traits, timeout] = value;
-    each(seed, method, pace, parent, branch, traits, timeout);
+    auto& [seed, method, pace, parent, branch, traits, timeout, is_warm] = value;
+    each(seed, method, pace, parent, branch, traits, timeout, is_warm);
   } else if constexpr (Is<T, CheckList::Entry>) {
     auto& [judged, not_judged, reason, remedy, waived, gap] = value;
     each(judged, not_judged, reason, remedy, waived, gap);

@@ -10,12 +10,15 @@
 #include "sim/hosted/fuzzing.hpp"
 #include "sim/scenario/byzantine_declaration.hpp"
 #include "sim/search/fuzz/draw_draft.hpp"
+#include "sim/search/guided/crowds.hpp"
 #include "sim/search/guided/dense_adversary.hpp"
 #include "sim/search/guided/dense_faults.hpp"
 #include "sim/search/guided/dense_rounds.hpp"
 #include "sim/search/guided/dense_traitors.hpp"
+#include "sim/search/guided/eclipses.hpp"
 #include "sim/search/guided/epochs.hpp"
 #include "sim/search/guided/probes.hpp"
+#include "sim/search/guided/takeovers.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
 
 namespace lockstep::sim::guided {
@@ -54,12 +57,14 @@ class DenseScenario {
     sketch_.begin_faults();
     hosted::draw_initial_voters(sketch_);
     draw_latencies();
+    if (accepts_crowds(description_) && takes_turn(Strategy::crowds, 3)) return begin_crowd();
+    if (can_split_rounds() && suits_eclipses(stage_) && takes_turn(Strategy::eclipses, 3))
+      return begin_eclipses();
+    if (suits_takeovers(protocol_) && takes_turn(Strategy::takeovers, 6)) return begin_takeovers();
     if (has_written_adversary() && dice_.one_in(4)) return begin_written_adversary();
     if (can_choose_delays(protocol_) && strategies_.has(Strategy::delays) && dice_.one_in(3))
       return begin_slow_messages();
-    if (!recipe_.traits.phases.empty() && tolerates_round_drops(protocol_) &&
-        strategies_.has(Strategy::rounds) && dice_.below(5) < 3)
-      return begin_split_rounds();
+    if (can_split_rounds() && dice_.below(5) < 3) return begin_split_rounds();
     if (survives_treason(attacks_) && !dice_.one_in(4)) draw_culprits(dice_, stage_);
     if (has_culprits(stage_)) add_dense_traitors(sketch_, protocol_, strategies_);
     const bool by_epochs = recipe_.method == Recipe::Method::epochs;
@@ -155,6 +160,46 @@ class DenseScenario {
 
   FaultWriter writer() { return {sketch_, protocol_, strategies_}; }
 
+  // True for one in `rarity` of the runs after the warm-up. Has its own dice, so that the other
+  // runs do not depend on whether the strategy applies.
+  [[nodiscard]] bool takes_turn(Strategy strategy, std::uint32_t rarity) const {
+    Dice dice(mix_seed(recipe_.seed, 0x7475726E, static_cast<std::uint64_t>(strategy)));
+    return recipe_.is_warm && strategies_.has(strategy) && dice.one_in(rarity);
+  }
+
+  // Checks only safety, because no operation may follow the crowd.
+  void begin_crowd() {
+    sketch_.owes = false;
+    stage_.beat = recipe_.timeout;
+    if (!attacks_.roles.empty()) window_.from = recipe_.timeout * 2;  // after the first election
+    window_.until = add_crowd(writer(), window_.from);
+    sketch_.still = !dice_.one_in(3);
+    add_dense_faults(writer(), window_);
+  }
+
+  // Checks only safety, because timeouts that double in each failed round exceed any deadline.
+  void begin_eclipses() {
+    sketch_.owes = false;
+    stage_.beat = recipe_.timeout;
+    window_.until = add_eclipses(writer(), recipe_.traits.phases);
+    sketch_.still = !dice_.one_in(6);
+    if (stage_.clients > 0) draw_load();
+    add_dense_faults(writer(), window_);
+  }
+
+  void begin_takeovers() {
+    prefer_small_kinds(sketch_);
+    if (accepts_probes(description_) && !strategies_.needs_clients) stage_.clients = 0;
+    stage_.beat = recipe_.timeout;
+    window_.until = add_takeovers(writer());
+    if (stage_.clients > 0) draw_load();
+  }
+
+  [[nodiscard]] bool can_split_rounds() const {
+    return !recipe_.traits.phases.empty() && tolerates_round_drops(protocol_) &&
+           strategies_.has(Strategy::rounds);
+  }
+
   void begin_split_rounds() {
     stage_.beat = recipe_.timeout;
     add_split_rounds(writer(), recipe_.traits.phases, recipe_.traits.opening_phases.size());
@@ -202,6 +247,8 @@ class DenseScenario {
     }
     const Duration end = dice_.one_in(2) ? window_.from : window_.until;
     for (DraftFault& fault : faults()) cut_short(fault, end);
+    if (stage_.clients == 0 && accepts_waves(description_) && strategies_.has(Strategy::crowds))
+      window_.until = std::max(window_.until, add_crowd(writer(), window_.from));
     add_branch_faults(writer(), window_, recipe_.branch.node);
   }
 

@@ -19,6 +19,14 @@ const hosted::Description& description_or_default(const Protocol& protocol) {
 
 }  // namespace
 
+void prefer_small_kinds(DraftSketch& sketch) {
+  if (sketch.stage.kinds.empty() || sketch.dice.one_in(4)) return;
+  for (const hosted::MachineKind& kind : sketch.stage.format->definition->description().kinds)
+    sketch.scenario["kinds"][kind.name] = std::clamp(kind.nodes, kind.fewest(), kind.most());
+  hosted::restore_kinds(sketch);
+  sketch.scenario["nodes"] = sketch.stage.nodes;
+}
+
 FaultWriter::FaultWriter(DraftSketch& sketch, const Protocol& protocol,
                          const Strategies& strategies)
     : sketch_(sketch),
@@ -44,6 +52,11 @@ std::uint32_t FaultWriter::minority_size() const {
   const Stage& stage = sketch_.stage;
   return stage.format->byzantine ? tolerated_traitors(*stage.format, stage.nodes)
                                  : (stage.nodes - 1) / 2;
+}
+
+std::uint32_t FaultWriter::spare_nodes(const NodeKind& kind) const {
+  if (kind.count == 0) return 0;
+  return description_.fuzzing.needs_majority ? (kind.count - 1) / 2 : kind.count - 1;
 }
 
 std::vector<const DraftFault*> FaultWriter::permanent_crashes() const {

@@ -26,6 +26,9 @@ struct Window {
   [[nodiscard]] Duration length() const { return until - from; }
 };
 
+// Usually gives each kind of machine its default number of nodes. Does nothing without kinds.
+void prefer_small_kinds(DraftSketch& sketch);
+
 class FaultWriter {
  public:
   FaultWriter(DraftSketch& sketch, const Protocol& protocol, const Strategies& strategies);
@@ -38,6 +41,8 @@ class FaultWriter {
   [[nodiscard]] bool uses(Strategy strategy, std::uint32_t rarity);
   // The most nodes without which the others still form a quorum.
   [[nodiscard]] std::uint32_t minority_size() const;
+  // The most nodes of a kind that can be away together while the others go on.
+  [[nodiscard]] std::uint32_t spare_nodes(const NodeKind& kind) const;
   [[nodiscard]] std::vector<const DraftFault*> permanent_crashes() const;
   // Whether the protocol can go on after one more permanent crash.
   [[nodiscard]] bool can_lose_node() const;

@@ -26,7 +26,8 @@ Recipe Guide::next(std::uint64_t seed, Dice& dice, bool is_warm) {
   Recipe recipe{.seed = seed, .method = Recipe::Method::dense, .traits = traits_};
   recipe.pace = draw_pace(dice);
   recipe.timeout = draw_timeout(dice);
-  if ((resumed_ || is_warm) && !situations_.empty() && dice.one_in(4)) {
+  recipe.is_warm = resumed_ || is_warm;
+  if (recipe.is_warm && !situations_.empty() && dice.one_in(4)) {
     Situation& rare = draw_rare_situation(dice);
     ++rare.wear;
     recipe.method = Recipe::Method::continued;

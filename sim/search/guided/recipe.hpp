@@ -33,12 +33,16 @@ enum class Strategy : std::uint8_t {
   composing,
   duels,
   delays,
-  adversaries
+  adversaries,
+  crowds,
+  eclipses,
+  takeovers
 };
-inline constexpr std::array<std::string_view, 19> strategy_names{
-    "broad",    "dense",     "feedback", "timers", "races",      "losses",     "priorities",
-    "crashes",  "forgeries", "bridges",  "rounds", "epochs",     "duplicates", "attrition",
-    "restarts", "composing", "duels",    "delays", "adversaries"};
+inline constexpr std::array<std::string_view, 22> strategy_names{
+    "broad",       "dense",     "feedback",  "timers",    "races",  "losses",
+    "priorities",  "crashes",   "forgeries", "bridges",   "rounds", "epochs",
+    "duplicates",  "attrition", "restarts",  "composing", "duels",  "delays",
+    "adversaries", "crowds",    "eclipses",  "takeovers"};
 
 struct Strategies {
   std::vector<std::string> without;
@@ -80,6 +84,7 @@ struct Recipe {
   Moment branch = {};
   Traits traits = {};
   Duration timeout = {};  // after which the nodes probably notice a failure
+  bool is_warm = false;   // the campaign is past its warm-up, or has a corpus
 };
 
 }  // namespace lockstep::sim::guided

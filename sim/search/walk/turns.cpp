@@ -155,6 +155,8 @@ class Turns : Moves {
     if (!style_.separation || chance(is_first ? (has_leaders_ ? 2 : 4) : style_.variety))
       size = nodes_;
     size = std::clamp<std::size_t>(size, 1, quorum_.size());
+    if (!sketch_.stage.kinds.empty() && size < nodes_ && !dice_.one_in(4))
+      return keep_quorum_of_each_kind();
     // The link to the previous quorum is not always the node that was left out longest.
     const auto rest = static_cast<std::uint32_t>(quorum_.size() - size + 1);
     if (chance(late_answers_.empty() ? 4 : 1))
@@ -165,6 +167,33 @@ class Turns : Moves {
       std::swap(quorum_[size - 1], *rebooted);
     quorum_.resize(size);
     starter_ = answers_ || dice_.one_in(2) ? quorum_.front() : dice_.pick(quorum_);
+  }
+
+  // Work usually needs every kind of machine. Of a kind with two nodes, one is probably a standby.
+  void keep_quorum_of_each_kind() {
+    const std::uint32_t rebooted = std::exchange(rebooted_, nodes_);
+    if (!dice_.one_in(4))
+      std::stable_partition(quorum_.begin(), quorum_.end(),
+                            [&](auto one) { return one == rebooted; });
+    Nodes kept, serving;
+    for (const NodeKind& kind : sketch_.stage.kinds) {
+      Nodes members = quorum_;
+      std::erase_if(members, [&](std::uint32_t node) { return !kind.has(NodeId(node + 1)); });
+      if (members.empty()) continue;
+      std::uint32_t away = kind.count == 2 ? 1 : spare_nodes(kind);
+      if (away > 0 && !description_.fuzzing.needs_majority) away = dice_.between(1, away);
+      const auto size = std::min<std::size_t>(kind.count - away, members.size());
+      const auto rest = static_cast<std::uint32_t>(members.size() - size + 1);
+      if (size > 1 && dice_.one_in(2))
+        std::swap(members[size - 1], members[size - 1 + dice_.below(rest)]);
+      members.resize(size);
+      kept.insert(kept.end(), members.begin(), members.end());
+      if (kind.serves) serving.insert(serving.end(), members.begin(), members.end());
+    }
+    quorum_ = std::move(kept);
+    if (serving.empty()) serving = quorum_;
+    starter_ = dice_.one_in(2) ? serving.front() : dice_.pick(quorum_);
+    if (answers_ && includes(quorum_, answers_->asker)) starter_ = answers_->asker;
   }
 
   void lose_node() {

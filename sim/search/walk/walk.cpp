@@ -80,6 +80,7 @@ class Walk : Cluster, guided::FaultWriter {
     // Another seed means that --set did not fit, and it may ask for a size that walks avoid.
     const bool takes_any_size = seed != plan.root && dice_.one_in(2);
     if (is_hosted_ && sketch.stage.kinds.empty() && !takes_any_size) draw_size();
+    if (is_hosted_ && !takes_any_size) guided::prefer_small_kinds(sketch);
     if (task.base == nullptr) is_hosted_ ? begin_hosted() : begin_built_in();
   }
 
@@ -334,6 +335,15 @@ class Walk : Cluster, guided::FaultWriter {
     if (checks_liveness && sketch.stage.culprits.empty() && !dice_.one_in(4)) {
       sketch.calm = sketch.calm + instant * 4;  // after the last restart
       if (dice_.one_in(2)) dice_.shuffle(nodes);
+      // Recovery is required only if every kind of machine keeps enough nodes.
+      for (const NodeKind& kind : sketch.stage.kinds) {
+        std::uint32_t seen = 0;
+        std::vector<std::uint32_t> kept;
+        for (const std::uint32_t node : nodes) {
+          if (!kind.has(NodeId(node)) || ++seen <= spare_nodes(kind)) kept.push_back(node);
+        }
+        nodes = std::move(kept);
+      }
       for (const std::uint32_t node : nodes) {
         if (can_lose_node() && !dice_.one_in(8))
           add_timed(DraftFault::at(sketch.calm), FaultType::crash,
