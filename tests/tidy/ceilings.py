@@ -40,7 +40,7 @@ CEILINGS = (
     Ceiling(6, "places where a search parses a scenario from text",
             "pass on the Scenario that was parsed already, or call read_draft() or read_generated()", SEARCHES,
             r"\b(?:parse_scenario|Document::from_text)\(", counts_lines=False),
-    Ceiling(3, "lines that decide by the words of a message",
+    Ceiling(2, "lines that decide by the words of a message",
             "give the result a typed member, such as an enum, and test that", ("sim/", "net/", "node/", "clients/"),
             rf'{_MESSAGE}\)?(?:(?:\.|->)(?:starts_with|ends_with|r?find)\(| [=!]= )"[a-z]+ [a-z]'),
 )
