@@ -203,7 +203,8 @@ class Corpus(Campaigns):
         self.protocol(PROTOCOL.replace("if BUG or", "if self.config.spare == 2 or") % False)
         self.fuzz("1..60", "--corpus", "c", "--set", "config.spare=2", "--set", "nodes=3", "--stop-at", "1", code=1)
         stored = self.stored(pattern="*.json")
-        self.assertEqual(self.fuzz("1", "--corpus", "c", "--set", "config.spare=2", "--stop-at", "1", code=1)["runs"], 0)
+        same = self.fuzz("1", "--corpus", "c", "--set", "config.spare=2", "--stop-at", "1", code=1)
+        self.assertEqual(same["runs"], 0)
         self.scenario(config={"spare": 1})
         for protocol, *flags in (("p.py", "--set", "config.spare=1"), ("s.json",),
                                  ("p.py", "--from", "s.json", "--set", "config.spare=1")):
@@ -221,7 +222,8 @@ class Corpus(Campaigns):
         flags = ("1", "--corpus", "c", "--ignore", "few peers")
         self.assertEqual(self.fuzz(*flags, protocol="q.py")["corpus"]["warnings"], [])
         (self.folder / "p.py").unlink()
-        self.assertIn("c/p.py/findings has 1 finding of p.py", self.fuzz(*flags, protocol="q.py")["corpus"]["warnings"][0])
+        renamed = self.fuzz(*flags, protocol="q.py")["corpus"]
+        self.assertIn("c/p.py/findings has 1 finding of p.py", renamed["warnings"][0])
         self.assertEqual(self.fuzz("1", "--corpus", "c", protocol="bully")["corpus"]["warnings"], [])
         (self.folder / "c/p.py/findings").rename(self.folder / "c/q.py/findings")
         moved = self.fuzz("1", "--corpus", "c", "--stop-at", "1", protocol="q.py", code=1)["corpus"]

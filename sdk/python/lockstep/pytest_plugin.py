@@ -83,14 +83,15 @@ def _may_be_scenario(path: pathlib.Path) -> bool:
 def pytest_configure(config: pytest.Config) -> None:
     files: dict[pathlib.Path, list[str]] = {}
     config.stash[CONFIGURED] = files
-    config.stash[OTHER_FILES] = []
+    others: list[pathlib.Path] = []
+    config.stash[OTHER_FILES] = others
     folder = _settings_folder(config)
     for setting, test in TESTS.items():
         for pattern in config.getini(setting):
             if test == "scenario" and (folder / pattern).is_dir():
                 below = list(_json_files_below(folder / pattern))
                 matches = [path for path in below if _may_be_scenario(path)]
-                config.stash[OTHER_FILES] += sorted(set(below) - set(matches))
+                others += sorted(set(below) - set(matches))
             else:
                 matches = sorted(folder.glob(os.path.relpath(folder / pattern, folder)))
             # A broken link becomes a test that fails. The plugin's own output matches only a pattern that names it.
