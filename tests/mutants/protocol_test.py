@@ -134,6 +134,10 @@ class Cases(Project):
                          {"max(1, 2)": "survived", "max(0, 1)": "exception", "False": "survived", "pass": "hang"})
         self.assertEqual(result["checks"], [{"name": "useless", "caught": 0}])
 
+    def test_a_function_in_one_line_is_skipped_if_it_never_runs(self) -> None:
+        self.write(NODE.replace("def unused(self):\n        self.level", "def unused(self): self.level") + SOUND)
+        self.assertEqual(self.result("--changes=1")["lines_never_run"], {"p.py": [12]})
+
     def test_a_step_that_sends_without_end_is_a_hang(self) -> None:
         self.write(with_start("left = 1", "while left: left -= 1; self.set_timer('wake', ms(1))") + USELESS)
         self.assertIn("hang", [one["outcome"] for one in self.result("--changes=all")["changes"]])

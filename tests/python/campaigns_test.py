@@ -213,6 +213,8 @@ class Corpus(Campaigns):
         other = self.fuzz("1", "--corpus", "c", "--set", "nodes=4", "--set", "config.spare=1")["corpus"]
         self.assertEqual((other["findings"]["replayed"], other["findings"]["skipped"]), (0, 1))
         self.assertIn("1 stored finding was not replayed", other["warnings"][0])
+        calm = self.fuzz("1", "--corpus", "c", "--set", "duration=1 ns", "--set", "faults=[]", "--no-write")["corpus"]
+        self.assertEqual((calm["findings"]["replayed"], calm["findings"]["skipped"]), (0, 1))
         self.assertEqual(self.stored(pattern="*.json"), stored)
 
     def test_the_findings_of_a_renamed_protocol_are_named(self):

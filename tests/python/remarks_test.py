@@ -166,6 +166,25 @@ class Campaigns(Project):
         self.assertEqual(self.campaign("--strict", "--ignore", "traitors"), set())
         self.assertEqual(self.campaign("--strict", "--set", 'fuzz.faults=["delay"]', **bracha), set())
 
+    def test_a_built_in_service_without_a_workload(self) -> None:
+        for protocol in ("store", "lamport", "flood", "bully"):
+            self.scenario(protocol=protocol)
+            output = self.lockstep("fuzz", protocol, "--from", "s.json", "--seeds", "1..2")
+            self.assertEqual("the scenario has no workload" in output, protocol != "bully", output)
+
+    def test_a_fixed_fault_without_effect_is_named(self) -> None:
+        output = self.lockstep("fuzz", "bully", "--seeds", "1..2", "--set",
+                               'faults=[{"when": "n1 becomes leader", "from": "1 ns", "until": "2 ns", "crash": "n1"}]')
+        self.assertIn("faults[0]", output)
+
+    def test_fixed_faults_remove_the_generated_deadline_of_health(self) -> None:
+        def system(*flags: str) -> Any:
+            return json.loads(self.lockstep("fuzz", "groups", "--print", "4", *flags))["setup"]["system"]
+
+        self.assertIn("healthy_within", system("--set", "config.groups=2"))
+        for setting in ("network.latency=300 ms", 'down=["n1"]'):
+            self.assertEqual(system("--set", setting).keys() - {"upgrade_at"}, {"maintenance"})
+
     def test_a_limit_without_its_fault(self) -> None:
         for settings, expected in (('faults=["lose"], max_drift=0.1', {"unused_limit"}),
                                    ('faults=["lose"], max_pause=ms(5)', {"unused_limit"}),

@@ -16,6 +16,7 @@
 #include "sim/program/fuzz/subject.hpp"
 #include "sim/scenario/fault_spec.hpp"
 #include "sim/scenario/fault_traits.hpp"
+#include "sim/scenario/file_workload.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/world/idle_remarks.hpp"
@@ -31,6 +32,7 @@ constexpr RemarkKind no_message_received{"no_message"};
 constexpr RemarkKind no_faulty_node{"no_faulty_node"};
 constexpr RemarkKind mostly_undecided{"mostly_undecided"};
 constexpr RemarkKind unfuzzed_request{"unfuzzed_request"};
+constexpr RemarkKind no_workload{"no_workload"};
 constexpr RemarkKind unused_limit{"unused_limit"};
 
 // What strict mode requires, by the kind of remark that says that it is missing.
@@ -63,6 +65,14 @@ bool lacks_requests(const CampaignPlan& plan, const CampaignResult& result) {
   return result.messages == 0 || !user_chooses_requests;
 }
 
+// The variations of a file keep its workload, whereas other campaigns generate one.
+bool lacks_workload(const CampaignPlan& plan, const CampaignResult& result) {
+  const ProtocolFormat& format = protocol_named(plan.protocol).format;
+  return plan.base && !plan.base->contains("workload") && !plan.byzzfuzz && !format.definition &&
+         subject_of(plan).shows_steps && (format.has_clients || takes_file_workload(format)) &&
+         result.judged.operations.value_or(0) == 0;
+}
+
 // A single node, or a protocol that declares no message, rightly sends nothing.
 bool lacks_messages(const CampaignPlan& plan, const CampaignResult& result) {
   if (!result.never_seen.has_seen_any(NeverSeen::several_nodes)) return false;
@@ -85,6 +95,12 @@ bool lacks_faulty_nodes(const CampaignPlan& plan, const CampaignResult& result) 
 }
 
 std::string remedy_for_faulty_nodes(const CampaignPlan& plan) {
+  if (plan.base && protocol_named(plan.protocol).attacks->chooses_culprits) {
+    return fmt::format(
+        "add one to the scenario, whose variations add none, fuzz {} without a file, or pass "
+        "--ignore {}",
+        plan.protocol, faulty_nodes_name);
+  }
   const FaultModel model = fault_model_of(plan);
   return fmt::format("{}, or pass --ignore {}",
                      model.allows(FaultType::traitor) || model.allows(FaultType::twins)
@@ -100,6 +116,11 @@ Remarks gaps_of(const CampaignPlan& plan, const CampaignResult& result) {
   if (lacks_requests(plan, result)) {
     gaps.add(no_request_made,
              "no node got a request; check that the fuzzer can generate one, or try more seeds");
+  }
+  if (lacks_workload(plan, result)) {
+    gaps.add(no_workload,
+             "the scenario has no workload, so no run tested the service under load; add the key "
+             "'workload' to its file");
   }
   if (lacks_messages(plan, result)) {
     gaps.add(no_message_received,
@@ -220,10 +241,12 @@ Remarks remarks_of(const CampaignPlan& plan, const CampaignResult& result) {
 }
 
 Remarks remarks_for_user(const CampaignPlan& plan, const CampaignResult& result) {
+  const bool has_own_faults = std::ranges::any_of(
+      plan.settings.overrides, [](const auto& one) { return one.first == "faults"; });
   Json kept = Json::array();
   for (const Json& remark : remarks_of(plan, result).json()) {
     const auto kind = remark.at("kind").get<std::string>();
-    if (concerns_idle_fault(kind) || kind == idle_group.name) continue;
+    if ((concerns_idle_fault(kind) && !has_own_faults) || kind == idle_group.name) continue;
     // It is normal that a notice is missing from some of the generated runs.
     if (kind == notice_never_emitted.name && remark.at("runs").get<std::uint64_t>() < result.runs)
       continue;

@@ -17,6 +17,7 @@
 #include "sim/program/fuzz/strategies.hpp"
 #include "sim/program/fuzz/subject.hpp"
 #include "sim/program/results/results.hpp"
+#include "sim/scenario/read_files.hpp"
 #include "sim/search/fuzz/pretty.hpp"
 #include "sim/world/registry.hpp"
 #include "sim/world/trace/json_text.hpp"
@@ -97,6 +98,17 @@ Json with_fixed_values(const Json& scenario, const CampaignPlan& plan) {
   if (settings.overrides.empty()) return scenario;
   settings.attempts = 2;  // the last attempt would accept too many traitors
   Json fixed = settings.draw(0, [&](std::uint64_t) { return scenario; });
+  // With another course, the scenario would pass although its bug is still there.
+  for (const char* key :
+       {"faults", "rounds", "twins", "adversary", "schedule", "edits", "down", "workload.script"}) {
+    const Json stored = scenario.value(pointer_to(key), Json());
+    if (!stored.empty() &&
+        nlohmann::json(stored) != nlohmann::json(fixed.value(pointer_to(key), Json())))
+      throw ScenarioError("", {}, key, "is fixed by the campaign");
+  }
+  const auto length = [](const Json& one) { return parse_duration(one.value("duration", "10 s")); };
+  if (length(fixed) < length(scenario))
+    throw ScenarioError("", {}, "duration", "is fixed by the campaign");
   Json same_length = fixed;  // a fixed deadline lengthens a run each time it is applied
   same_length["duration"] = scenario.value("duration", Json());
   return nlohmann::json(same_length) == nlohmann::json(scenario) ? scenario : fixed;
@@ -133,7 +145,7 @@ Corpus::Corpus(const fs::path& folder, const CampaignPlan& plan, bool writes)
       warnings_.push_back(fmt::format(
           "note: {} stored finding{} not replayed, because the values of --set or of the scenario "
           "do not "
-          "fit, such as the number of nodes; a campaign without them replays everything in {}",
+          "fit, such as other nodes or faults; a campaign without them replays everything in {}",
           misfit_findings_, misfit_findings_ == 1 ? " was" : "s were", findings_folder_.string()));
     }
     warn_of_orphans();

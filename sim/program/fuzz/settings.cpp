@@ -1,6 +1,7 @@
 #include "sim/program/fuzz/settings.hpp"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 
@@ -54,6 +55,20 @@ void adapt_deadline(Json& json, const Deadline& deadline, const Scenario& before
   }
   if (!overrides_path(overrides, "duration"))
     json["duration"] = to_text(*parse_duration(json["duration"].get<std::string>()) + bound);
+}
+
+// A generator chooses this deadline for its own faults and network, and no formula gives another.
+void drop_health_deadline(Json& json, const Scenario& before, const Scenario& after,
+                          const Overrides& overrides) {
+  static const Json::json_pointer place("/setup/system/healthy_within");
+  if (!json.contains(place) || overrides_path(overrides, "setup.system.healthy_within")) return;
+  const bool changes_conditions = std::ranges::any_of(overrides, [](const auto& one) {
+    return std::ranges::any_of(
+        std::array{"faults", "down", "network", "disk", "servers", "processors"},
+        [&](const char* key) { return one.first.starts_with(key); });
+  });
+  if (changes_conditions || owed_within(after) != owed_within(before))
+    json[place.parent_pointer()].erase(place.back());
 }
 
 // Faults, quorums and initial logs are generated for a particular number of nodes.
@@ -112,6 +127,7 @@ Draft with_settings(Draft draft, const CampaignSettings& settings) {
     draft.settings["duration"] = to_text(after.duration);
     for (const Deadline& deadline : liveness_deadlines)
       adapt_deadline(draft.settings, deadline, before, after, settings.overrides);
+    drop_health_deadline(draft.settings, before, after, settings.overrides);
   }
   if (!settings.ignored.empty()) draft.settings["expect"]["ignore"] = settings.ignored;
   return draft;

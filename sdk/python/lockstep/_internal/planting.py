@@ -6,6 +6,7 @@ The protocol stays at its own path, so its imports, its data files and its corpu
 from __future__ import annotations
 
 import functools
+import inspect
 import json
 import sys
 import types
@@ -45,7 +46,9 @@ def record_lines(file: str) -> None:
     seen: set[tuple[str, int]] = set()
 
     def on_line(frame: types.FrameType, event: str, argument: object) -> Any:
-        if (place := (frame.f_code.co_filename, frame.f_lineno)) not in seen and event == "line":
+        # The definition of a function in one line must not count as a run of its body.
+        line = frame.f_lineno if frame.f_code.co_flags & inspect.CO_NEWLOCALS else 0
+        if (place := (frame.f_code.co_filename, line)) not in seen and event == "line":
             seen.add(place)
             with open(file, "a", encoding="ascii") as record:
                 record.write(json.dumps(place) + "\n")
