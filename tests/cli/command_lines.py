@@ -41,7 +41,7 @@ LOCKSTEP = [
         "--twice": One("5", "101", "-1"), "--stop-at": One("3", "-1"), "--patience": PATIENCE, "--print": One("5", "x"),
         "--no-write": SWITCH, "--json": SWITCH, "--set": Many("a=1"), "--ignore": Many("x"), "--junit": One("x"),
         "--without": Many("losses"), "--walks": SWITCH, "--strict": SWITCH, "--corpus": One("x"),
-        "--verbose": SWITCH, "--shrink-seconds": One("0", "-1", "x"),
+        "--verbose": SWITCH, "--shrink-seconds": One("0", "-1", "x"), "--coverage": One("x"),
         "--engine": One("local", "steam"), "--shards": One("5", "0"), "--sshlogin": One("8/n1,:"),
         "--sshloginfile": One("x"), "--slurm-option": Many("--partition=long")}),
     ("shrink", "x", {

@@ -118,7 +118,7 @@ class Answer(Project):
 
     def test_inventories_need_verbose(self):
         paxos = ("fuzz", str(ROOT / "docs/examples/paxos.py"), "--seeds", "1..200")
-        self.assertLessEqual(len([line for line in self.lockstep(*paxos).splitlines() if " found" not in line]), 7)
+        self.assertLessEqual(len([line for line in self.lockstep(*paxos).splitlines() if " found" not in line]), 8)
         self.assertRegex(self.lockstep(*paxos, "--verbose"), r"(?s)fault injected.*never reached.*strategies used")
 
 

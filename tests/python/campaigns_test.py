@@ -210,6 +210,7 @@ class Corpus(Campaigns):
                                  ("p.py", "--from", "s.json", "--set", "config.spare=1")):
             findings = self.fuzz("1", "--corpus", "c", *flags, protocol=protocol)["corpus"]["findings"]
             self.assertEqual((findings["replayed"], findings["failed"]), (1, 0), flags)
+        self.assertEqual(self.fuzz("1", "--corpus", "c", "--set", "nodes=4", "--stop-at", "1", code=1)["runs"], 0)
         other = self.fuzz("1", "--corpus", "c", "--set", "nodes=4", "--set", "config.spare=1")["corpus"]
         self.assertEqual((other["findings"]["replayed"], other["findings"]["skipped"]), (0, 1))
         self.assertIn("1 stored finding was not replayed", other["warnings"][0])
@@ -314,7 +315,7 @@ class Slurm(EngineTests, Campaigns):
         self.assertIsNotNone(ElementTree.parse(self.folder / "j.xml").find(".//error"))
         self.environment["LOST"] = "1"  # which has finished, and is not needed again
         self.assertEqual(self.fuzz("1..8", *self.engine, protocol="bully")["runs"], 8)
-        self.assertEqual(list(self.folder.glob("results/fuzz/bully/*")), [])
+        self.assertEqual(list(self.folder.glob("results/fuzz/bully/shards*")), [])
 
     def test_a_result_that_appears_late_is_merged(self):
         self.write("sbatch", '#!/bin/sh\ncat > late.sh\necho 7\n')

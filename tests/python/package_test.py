@@ -55,7 +55,7 @@ class Package(Project):
         self.assertEqual([path for path in self.site.rglob("*") if path.is_symlink()], [])
         offered = self.command("--help")
         self.assertRegex(offered, r"(?s)\n  lockstep fuzz PROTOCOL +test .*--completion")
-        self.assertNotIn("mutants", offered)
+        self.assertEqual([line.split()[2] for line in offered.splitlines() if "mutants" in line], ["FILE.py"])
         self.assertIn("only in a checkout", self.command("bench", "files", code=64))
         self.assertIn("did you mean fuzz", self.command("fuz", code=64))
         self.assertIn(STORY, self.command("list").split())

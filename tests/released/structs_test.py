@@ -43,7 +43,8 @@ def structs_in(header):
     """The data members of each public struct, by its name with those of the enclosing types."""
     structs = {}
     scopes = [{"name": "", "public": True, "reachable": True}]
-    for statement, end in re.findall(r"([^{};]*)([{};])", NOT_CODE.sub("", header)):
+    code = re.sub(r"= \{\}", "= 0", NOT_CODE.sub("", header))  # a default argument must not end its statement
+    for statement, end in re.findall(r"([^{};]*)([{};])", code):
         scope = scopes[-1]
         *before, statement = re.split(r"\b(public|private|protected):", statement)
         if before:

@@ -67,7 +67,9 @@ bool lacks_requests(const CampaignPlan& plan, const CampaignResult& result) {
 
 // The variations of a file keep its workload, whereas other campaigns generate one.
 bool lacks_workload(const CampaignPlan& plan, const CampaignResult& result) {
-  const ProtocolFormat& format = protocol_named(plan.protocol).format;
+  const Protocol& protocol = protocol_named(plan.protocol);
+  const ProtocolFormat& format = protocol.format;
+  if (!protocol.attacks || !protocol.attacks->draws_clients) return false;
   return plan.base && !plan.base->contains("workload") && !plan.byzzfuzz && !format.definition &&
          subject_of(plan).shows_steps && (format.has_clients || takes_file_workload(format)) &&
          result.judged.operations.value_or(0) == 0;

@@ -17,6 +17,7 @@
 #include "sim/program/fuzz/strategies.hpp"
 #include "sim/program/fuzz/subject.hpp"
 #include "sim/program/results/results.hpp"
+#include "sim/scenario/fault_type.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/search/fuzz/pretty.hpp"
 #include "sim/world/registry.hpp"
@@ -95,12 +96,15 @@ Json with_fixed_values(const Json& scenario, const CampaignPlan& plan) {
     if (!subject_of(plan).needs_scenario_file || !path.starts_with("config"))
       settings.overrides.emplace_back(path, value);
   }
-  if (settings.overrides.empty()) return scenario;
+  // The number of nodes alone says where to search, and excuses no failure of another cluster.
+  if (std::ranges::all_of(settings.overrides, [](const auto& one) { return one.first == "nodes"; }))
+    return scenario;
   settings.attempts = 2;  // the last attempt would accept too many traitors
   Json fixed = settings.draw(0, [&](std::uint64_t) { return scenario; });
   // With another course, the scenario would pass although its bug is still there.
-  for (const char* key :
-       {"faults", "rounds", "twins", "adversary", "schedule", "edits", "down", "workload.script"}) {
+  const std::string twins(FaultType::twins->key);
+  for (const char* key : {"faults", "rounds", twins.c_str(), "adversary", "schedule", "edits",
+                          "down", "workload.script"}) {
     const Json stored = scenario.value(pointer_to(key), Json());
     if (!stored.empty() &&
         nlohmann::json(stored) != nlohmann::json(fixed.value(pointer_to(key), Json())))
