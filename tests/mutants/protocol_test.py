@@ -139,7 +139,7 @@ class Cases(Project):
         self.assertEqual(self.result("--changes=1")["lines_never_run"], {"p.py": [12]})
 
     def test_a_step_that_sends_without_end_is_a_hang(self) -> None:
-        self.write(with_start("left = 1", "while left: left -= 1; self.set_timer('wake', ms(1))") + USELESS)
+        self.write(with_start("left = 1", "while left: left -= 1; self.send_to_peers(Ping())") + USELESS)
         self.assertIn("hang", [one["outcome"] for one in self.result("--changes=all")["changes"]])
 
     def test_a_function_that_a_check_uses_stays(self) -> None:
