@@ -244,7 +244,8 @@ void ProcessWorld::write_trace(std::vector<sim::TracedStep> steps,
   for (auto& step : steps) trace.emplace_back(std::move(step));
   for (const auto& fault : faults_.told()) trace.emplace_back(fault);
   for (const auto& v : violations)
-    trace.emplace_back(sim::TracedViolation{v.at, 0, v.node, v.rule, v.text});
+    trace.emplace_back(
+        sim::TracedViolation{v.at, 0, v.node, v.rule, v.text, v.notices, v.operations});
   const auto instant = [](const sim::TraceLine& line) {
     return std::visit([](const auto& item) { return item.at; }, line);
   };

@@ -12,6 +12,7 @@
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
 #include "sim/check/named_notice.hpp"
+#include "sim/check/named_operation.hpp"
 
 namespace lockstep::sim {
 
@@ -58,6 +59,16 @@ struct HistoryOperation {
   [[nodiscard]] bool was_sent() const { return reason != never_sent_reason; }
 };
 
+[[nodiscard]] inline NamedOperation named_operation(const HistoryOperation& one) {
+  const bool is_ok = one.outcome == HistoryOperation::Outcome::ok;
+  return {one.id,
+          one.client,
+          one.verb,
+          one.invoked,
+          is_ok ? std::optional(one.returned) : std::nullopt,
+          one.found};
+}
+
 // A text is no history of the form it should have, or an operation is none that is known. what()
 // says which line or operation, and why.
 struct HistoryRefused : std::runtime_error {
@@ -78,6 +89,7 @@ struct Violation {
   bool is_cause_exact = false;  // its numbers identify the failure too, as a line number does
   // If an assertion of the scenario is violated: its path, such as "expect.states[2]".
   std::string assertion = {};
+  NamedOperations operations = {};  // those that `text` names
 };
 
 }  // namespace lockstep::sim

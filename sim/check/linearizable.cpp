@@ -71,6 +71,7 @@ std::optional<std::uint32_t> first_out_of_nowhere(const Cell& cell, const Timeli
 struct Blame {
   std::uint32_t stuck = 0;  // place in the history
   std::string text;
+  bool is_certain = true;
 };
 
 Blame found_out_of_nowhere(std::span<const HistoryOperation> history, std::uint32_t stuck) {
@@ -103,7 +104,7 @@ Blame blame(std::span<const HistoryOperation> history, const KeyPart& part,
   if (found.stuck)
     return fits_nowhere(history, *found.stuck, found.prefix, found.returned, found.state);
   return {part.operations.front(),
-          "the history is not linearizable, but the offending operation was not identified"};
+          "the history is not linearizable, but the offending operation was not identified", false};
 }
 
 }  // namespace
@@ -144,6 +145,7 @@ Linearizability check_linearizable(std::span<const HistoryOperation> history,
       const Blame found = blame(history, part, limit);
       out.stuck = history[found.stuck].id;
       out.text += found.text;
+      out.is_stuck_certain = found.is_certain;
     }
     return out;
   }

@@ -67,6 +67,7 @@ struct Linearizability {
   std::string key;                     // the first key that is not linearizable, or not decided
   std::optional<std::uint64_t> stuck;  // violated: id of the operation that fits nowhere
   std::string text;                    // one sentence for people
+  bool is_stuck_certain = true;        // otherwise `stuck` is merely the first operation of the key
 };
 
 // Every key starts absent. Verbs: put, get, delete, append (to an absent key: puts), cas. Any other

@@ -12,7 +12,11 @@ void report_models(std::span<const judging::ModelVerdict> verdicts, Instant now,
   for (const judging::ModelVerdict& verdict : verdicts) {
     const std::string rule = rule_of_model(verdict.model);
     if (verdict.is_violated() && violated.insert(rule).second)
-      violations.push_back({rule, verdict.result.text, nobody, now});
+      violations.push_back({.rule = rule,
+                            .text = verdict.result.text,
+                            .node = nobody,
+                            .at = now,
+                            .operations = verdict.operations});
     if (!verdict.is_undecided()) continue;
     outcome.verdict = RunVerdict::undecided;
     outcome.reasons.push_back(rule + ": " + verdict.result.text);

@@ -52,8 +52,7 @@ struct Options {
 struct Result {
   enum class Verdict : std::uint8_t { valid, violated, undecided };
   Verdict verdict = Verdict::valid;
-  // One line. For a violation, it ends with the conflicting operations, and a run's report marks
-  // the operations that it finds there.
+  // One line. For a violation, it ends with the conflicting operations.
   std::string text = {};
   std::string reason = {};                   // the same without the operations
   std::vector<std::uint32_t> conflict = {};  // their places in the history

@@ -108,12 +108,15 @@ Result check_final_reads(const JudgedHistory& history, Operations operations,
           history.final_read_remedy};
 }
 
+bool is_object(const JudgedHistory& history, const SequentialObject* own_model) {
+  return own_model != nullptr || history.type > DataType::lists;
+}
+
 Result check_any_model(const JudgedHistory& history, Operations operations,
                        consistency::Options options, const SequentialObject* own_model) {
   const bool is_linearizable = options.model == "linearizable";
   if (options.model == "convergence") return check_final_reads(history, operations, options);
-  if ((is_linearizable || options.model == "sequential") &&
-      (own_model != nullptr || history.type > DataType::lists)) {
+  if ((is_linearizable || options.model == "sequential") && is_object(history, own_model)) {
     const SequentialObject object = own_model ? *own_model : collection(history.type, operations);
     return is_linearizable ? check_linearizable_object(object, operations, options)
                            : check_sequential_object(object, operations, options);
@@ -201,6 +204,11 @@ ModelVerdict judge_model(const JudgedHistory& history, const std::string& model,
                              options.own_model)};
   if (verdict.result.verdict == Result::Verdict::valid)
     verdict.gap = gap_in(history, operations, model, options.own_model);
+  if (!verdict.is_violated()) return verdict;
+  for (const std::uint32_t place : verdict.result.conflict) {
+    verdict.operations.emplace_back(named_operation(history.operations.at(place))).is_rejected =
+        model == "linearizable" && is_object(history, options.own_model);
+  }
   return verdict;
 }
 

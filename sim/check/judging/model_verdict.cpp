@@ -28,8 +28,10 @@ ModelVerdict judge_linearizable_registers(std::span<const HistoryOperation> hist
     verdict.result = {Result::Verdict::violated, found.text, found.text};
     const auto stuck =
         std::ranges::find_if(history, [&](const auto& one) { return one.id == found.stuck; });
-    if (stuck != history.end())
-      verdict.result.conflict = {static_cast<std::uint32_t>(stuck - history.begin())};
+    if (stuck == history.end()) return verdict;
+    verdict.result.conflict = {static_cast<std::uint32_t>(stuck - history.begin())};
+    if (found.is_stuck_certain)
+      verdict.operations.emplace_back(named_operation(*stuck)).is_rejected = true;
   }
   return verdict;
 }

@@ -18,6 +18,7 @@ struct ModelVerdict {
   std::string model;
   Result result = {};
   std::optional<EvidenceGap> gap = {};  // only if the result is valid
+  NamedOperations operations = {};      // those that the text of a violation names
 
   [[nodiscard]] bool is_violated() const { return result.verdict == Result::Verdict::violated; }
   [[nodiscard]] bool is_undecided() const { return result.verdict == Result::Verdict::undecided; }

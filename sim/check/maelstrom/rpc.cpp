@@ -28,9 +28,14 @@ HistoryOperation history_operation(const Rpc& rpc, std::uint64_t id) {
 }
 
 void Findings::report(std::string rule, Instant at, std::string text) {
+  report(std::move(rule), at, std::move(text), {});
+}
+
+void Findings::report(std::string rule, Instant at, std::string text, NamedOperations operations) {
   const auto same_rule = [&](const Violation& known) { return known.rule == rule; };
-  if (std::none_of(violations.begin(), violations.end(), same_rule))
-    violations.push_back({std::move(rule), std::move(text), nobody, at});
+  if (std::any_of(violations.begin(), violations.end(), same_rule)) return;
+  violations.push_back({std::move(rule), std::move(text), nobody, at});
+  violations.back().operations = std::move(operations);
 }
 
 }  // namespace lockstep::sim::maelstrom

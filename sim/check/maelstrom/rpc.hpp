@@ -45,6 +45,7 @@ struct Findings {
 
   // Keeps only the first violation of each rule.
   void report(std::string rule, Instant at, std::string text);
+  void report(std::string rule, Instant at, std::string text, NamedOperations operations);
 };
 
 // Go encodes an empty list as null, and Maelstrom accepts that.

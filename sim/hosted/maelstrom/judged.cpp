@@ -133,7 +133,7 @@ void check_models(const Settings& settings, const History& history, Findings& fi
     if (verdict.is_undecided()) findings.doubts.push_back(rule + ": " + verdict.result.text);
     if (verdict.is_violated()) {
       findings.report(rule, history.at(conflict.empty() ? 0 : conflict.back()).returned,
-                      verdict.result.text);
+                      verdict.result.text, verdict.operations);
     }
   }
 }

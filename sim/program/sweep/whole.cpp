@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <sstream>
 #include <utility>
 
@@ -119,11 +120,14 @@ int leave_incomplete(const OpenedSweep& sweep, const ShardSurvey& survey, Perfor
                count_lines(runs) - 1, path.string());
   }
   if (performed.elsewhere) tell_failures(survey);
-  fmt::print(stderr,
-             "lockstep: {} of {} shards are missing; to run only those, repeat the command or run "
-             "{} sweep {}\n",
-             survey.missing.size(), sweep.plan.shards, own_command(),
-             command_argument(sweep.folder));
+  // `saturate` has many sweeps, and tells the user how to resume all of them.
+  if (std::getenv("_LOCKSTEP_CALLER_RESUMES") == nullptr) {
+    fmt::print(
+        stderr,
+        "lockstep: {} of {} shards are missing; to run only those, repeat the command or run "
+        "{} sweep {}\n",
+        survey.missing.size(), sweep.plan.shards, own_command(), command_argument(sweep.folder));
+  }
   if (const fs::path logs = sweep.shards().log_folder(); fs::exists(logs))
     fmt::print(stderr, "lockstep: the output of the slurm tasks is in {}\n", logs.string());
   return code;

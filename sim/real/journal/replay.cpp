@@ -271,8 +271,8 @@ class ReplayPass {
     if (is_ignored(scenario_, found.rule)) return;
     if (result_.outcome.violations.size() == most_findings) return;
     result_.outcome.reasons.push_back(position() + ": " + found.rule + ": " + found.text);
-    result_.trace.emplace_back(
-        TracedViolation{at_, traced_.number, found.node, found.rule, found.text, found.notices});
+    result_.trace.emplace_back(TracedViolation{at_, traced_.number, found.node, found.rule,
+                                               found.text, found.notices, found.operations});
     result_.outcome.violations.push_back(std::move(found));
   }
   [[noreturn]] static void refuse(const MergedStep& merged, const char* what) {

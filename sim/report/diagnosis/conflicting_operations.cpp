@@ -6,9 +6,9 @@
 #include <cstddef>
 #include <functional>
 #include <string>
+#include <tuple>
 #include <utility>
 
-#include "core/text/to_text.hpp"
 #include "sim/base/member_name.hpp"
 #include "sim/check/operation_label.hpp"
 #include "sim/report/diagnosis/trace_text.hpp"
@@ -17,6 +17,8 @@ namespace lockstep::sim::diagnosis {
 namespace {
 
 using Exchanges = std::vector<const Exchange*>;
+
+constexpr std::size_t most_marked_operations = 12;
 
 bool includes(std::string_view text, std::string_view part) {
   return !part.empty() && text.find(part) != std::string_view::npos;
@@ -41,24 +43,17 @@ bool precedes(const Exchange& first, const Exchange& second) {
   return first.has_result() && first.answered->line < second.requested->line;
 }
 
-// The operations that match the message best. A retry may begin later, and at another node.
-Exchanges named_operations(const Exchanges& operations, std::string_view message) {
-  const std::string_view named = text_after(message, "#");
-  const auto words = split_words(named.substr(0, named.find("cannot be linearized")));
-  if (words.size() < 3) return {};
+// The exchanges that match best. A retry may begin later, and at another node.
+Exchanges ending_with(const Exchanges& operations, const NamedOperation& named) {
   Exchanges best;
-  std::pair<bool, bool> best_rank;
+  std::tuple<bool, bool, bool> best_rank;
   for (const Exchange* one : operations) {
-    if (!one->has_result()) continue;
+    if (!one->has_result() || named.returned != one->answered->traced.at) continue;
     const TracedStep& begun = one->requested->traced;
-    const std::string end = " to " + to_text(one->answered->traced.at) + ")";
-    if (!includes(named, end) || !includes(named, words[1] + " " + begun.name)) continue;
-    const bool same_caller = display_name(begun.node) == words[1];
+    const bool same_caller = begun.node == named.client;
     if (is_client(begun.node) && !same_caller) continue;
-    const std::string_view found = plain_value(one->reply);
-    const std::pair rank(same_caller && includes(named, to_text(begun.at) + end),
-                         text_after(named, " found ")
-                             .starts_with(found.empty() ? "absent" : fmt::format("\"{}\"", found)));
+    const std::tuple rank(begun.name == named.verb, same_caller && begun.at == named.invoked,
+                          plain_value(one->reply) == named.found.value_or(""));
     if (rank > best_rank) best.clear();
     best_rank = std::max(rank, best_rank);
     if (rank == best_rank) best.push_back(one);
@@ -112,59 +107,55 @@ void mark_contradicted(const Exchanges& others, const Exchange& rejected,
 }
 
 // For clients that take no steps of their own.
-std::vector<MarkedStep> step_at_return(const TraceIndex& trace, std::string_view message) {
+std::vector<MarkedStep> step_at_return(const TraceIndex& trace, const NamedOperation& rejected) {
   for (auto step = trace.steps.rbegin(); step != trace.steps.rend(); ++step) {
-    if (includes(message, " to " + to_text(step->traced.at) + ")"))
+    if (rejected.returned == step->traced.at)
       return {{&*step, "The rejected operation returns at the time of this step."}};
   }
   return {};
 }
 
-// `text` starts with a label and a caller. A client counts its operations from 0, a history from 1.
-const Exchange* labelled_operation(const Exchanges& operations, std::string_view text) {
-  const auto words = split_words(text.substr(0, 60));
-  if (words.size() < 2 || !parse_endpoint_name(words[1])) return nullptr;
+// A client counts its operations from 0, and a history from 1.
+const Exchange* exchange_of(const Exchanges& operations, const NamedOperation& named) {
   for (const Exchange* one : operations) {
     const TracedStep& begun = one->requested->traced;
     const std::uint64_t id = leading_number(text_after(begun.text, "#")).value_or(0);
-    if (is_client(begun.node)
-            ? display_name(begun.node) == words[1] && std::to_string(id + 1) == words[0]
-            : id > scenario_request_base && operation_label(id) == "#" + words[0])
+    if (is_client(begun.node) ? begun.node == named.client && id + 1 == named.id
+                              : id > scenario_request_base && id == named.id)
       return one;
   }
-  const Exchanges by_time = named_operations(operations, text);
+  const Exchanges by_time = ending_with(operations, named);
   return by_time.empty() ? nullptr : by_time.back();
 }
 
-std::vector<MarkedStep> all_named_operations(const Exchanges& operations,
-                                             std::string_view message) {
+std::vector<MarkedStep> mark_all(const Exchanges& operations, const NamedOperations& named) {
   std::vector<MarkedStep> marks;
-  for (std::size_t at = message.find('#'); at != std::string_view::npos;) {
-    const std::size_t start = std::exchange(at, message.find('#', at + 1));
-    const std::string_view text = message.substr(start, at - start);
-    const Exchange* one = labelled_operation(operations, text);
+  for (const NamedOperation& operation : named) {
+    const Exchange* one = exchange_of(operations, operation);
     if (one == nullptr) continue;
     const std::string remark = fmt::format("This is {}, one of the operations that conflict.",
-                                           text.substr(0, text.find(' ')));
+                                           operation_label(operation.id));
     marks.push_back(mark_operation(*one, *one, remark));
     marks.back().inferred = false;
+    if (marks.size() == most_marked_operations) break;
   }
   return marks;
 }
 
 }  // namespace
 
-std::vector<MarkedStep> conflicting_operations(const TraceIndex& trace, std::string_view message) {
+std::vector<MarkedStep> conflicting_operations(const TraceIndex& trace,
+                                               const NamedOperations& named) {
   Exchanges operations;
   for (const Exchange& one : trace.exchanges) {
     if (one.requested->trigger == nullptr) operations.push_back(&one);  // not a client's attempt
   }
-  if (!includes(message, "cannot be linearized")) return all_named_operations(operations, message);
-  const Exchanges named = named_operations(operations, message);
-  if (named.empty()) return step_at_return(trace, message);
-  const Exchange& rejected = *named.back();
+  if (named.empty() || !named.front().is_rejected) return mark_all(operations, named);
+  const Exchanges matches = ending_with(operations, named.front());
+  if (matches.empty()) return step_at_return(trace, named.front());
+  const Exchange& rejected = *matches.back();
   std::vector marks{mark_operation(rejected, rejected, "The check rejects this result.")};
-  marks.front().inferred = named.size() > 1;
+  marks.front().inferred = matches.size() > 1;
   const std::string_view key = field_value(rejected.request, "key");
   std::erase_if(operations, [&](const Exchange* one) {
     return one == &rejected || one->reply.starts_with("failed{") ||

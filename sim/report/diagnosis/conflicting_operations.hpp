@@ -1,18 +1,17 @@
-// Marks the operations behind a violation of linearizability.
+// Marks the operations behind a violation of a consistency model.
 #pragma once
 
-#include <string_view>
 #include <vector>
 
+#include "sim/check/named_operation.hpp"
 #include "sim/report/diagnosis/explanation.hpp"
 #include "sim/report/diagnosis/trace_index.hpp"
 
 namespace lockstep::sim::diagnosis {
 
-// `message` names an operation as in "#3 c1 get x found "a" (1 s to 2 s)". Marks its reply and, as
-// inferred, the operations that it seems to contradict. Empty if the operation is not in the trace.
-// The checks of other models than linearizability name all operations to mark, each as "#3 c1".
+// Marks those of the operations that are in the trace. For a rejected result, it also marks the
+// operations that the result seems to contradict, as inferred.
 [[nodiscard]] std::vector<MarkedStep> conflicting_operations(const TraceIndex& trace,
-                                                             std::string_view message);
+                                                             const NamedOperations& named);
 
 }  // namespace lockstep::sim::diagnosis

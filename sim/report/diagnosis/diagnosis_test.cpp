@@ -65,6 +65,25 @@ TEST_CASE("each duplicate of a request gets its own reply") {
   CHECK(trace.exchanges.at(2).reply == "two");
 }
 
+TEST_CASE("the marked operations are those that the violation lists, whatever its text says") {
+  const NodeId client(client_base + 1);
+  std::vector<TraceLine> lines{
+      made_step(1, client.value(), "requested #0 put", {"answer #0 done"}),
+      made_step(2, client.value(), "requested #1 get", {"answer #1 absent"}),
+      TracedViolation{Instant(), 0, nobody, "linearizability", "#1 c1 put cannot be linearized"}};
+  std::get<TracedStep>(lines[1]).at = Instant(5);
+  const auto last_mark = [&](const NamedOperation& named) {
+    std::get<TracedViolation>(lines.back()).operations = {named};
+    const TraceIndex trace(lines, 2);
+    const MarkedStep mark = explain_violations(trace, {}, "").at(0).marks.back();
+    return std::to_string(mark.step->traced.number) + mark.text.substr(mark.text.find('.'));
+  };
+  CHECK(last_mark({2, client, "get", Instant(5), Instant(5), {}, true}) ==
+        "2. The check rejects this result.");
+  CHECK(last_mark({2, client, "get", Instant(5), Instant(5)}) ==
+        "2. This is #2, one of the operations that conflict.");
+}
+
 TEST_CASE("the other decision is the one of the named node and slot") {
   const std::vector<TraceLine> lines{
       made_step(1, 1, "", {"notify decided{slot=2 value=7}"}),

@@ -44,6 +44,7 @@ std::vector<ExplainedViolation> first_of_each_rule(const TraceIndex& trace,
     all.push_back({{found->rule, found->text, found->node, found->at, found->notices},
                    found->step,
                    failing_step(trace, *found, line)});
+    all.back().violation.operations = found->operations;
   }
   for (const Violation& violation : reported) {
     if (is_new(violation.rule)) all.push_back({violation});
@@ -90,7 +91,7 @@ void order_marks(std::vector<MarkedStep>& marks) {
 void mark_steps(const TraceIndex& trace, ExplainedViolation& one) {
   if (one.violation.notices || is_of_claim(one.violation.rule))
     return mark_named_notices(trace, one);
-  one.marks = conflicting_operations(trace, one.violation.text);
+  one.marks = conflicting_operations(trace, one.violation.operations);
   if (!one.marks.empty()) return;
   if (one.detected != nullptr) {
     one.marks = steps_around_failure(trace, one);

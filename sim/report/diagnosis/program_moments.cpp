@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -30,21 +29,14 @@ constexpr std::size_t most_moment_bytes = 200;
 
 bool succeeded(const HistoryOperation& one) { return one.outcome == HistoryOperation::Outcome::ok; }
 
-std::vector<const HistoryOperation*> operations_named_in(std::string_view message,
+std::vector<const HistoryOperation*> operations_named_by(const Violation& violation,
                                                          const History& history) {
   std::vector<const HistoryOperation*> found;
-  for (std::size_t at = message.find('#');
-       at != std::string_view::npos && found.size() < most_named_operations;
-       at = message.find('#', at + 1)) {
-    std::uint64_t id = 0;
-    const auto read = std::from_chars(message.data() + at + 1, message.data() + message.size(), id);
-    const auto one = std::ranges::find(history, id, &HistoryOperation::id);
-    if (read.ec != std::errc() || one == history.end()) continue;
-    // A quoted log line or value may contain a number like this too.
-    if (!message.substr(0, at).ends_with("read ") &&
-        !message.substr(at).starts_with(fmt::format("#{} {} ", id, display_name(one->client))))
-      continue;
-    if (std::ranges::count(found, &*one) == 0) found.push_back(&*one);
+  for (const NamedOperation& named : violation.operations) {
+    const auto one = std::ranges::find(history, named.id, &HistoryOperation::id);
+    if (one != history.end() && found.size() < most_named_operations &&
+        std::ranges::count(found, &*one) == 0)
+      found.push_back(&*one);
   }
   return found;
 }
@@ -176,7 +168,7 @@ std::vector<Moment> moments_before(const Violation& violation, const std::vector
                                    const std::vector<ProgramEvent>& events,
                                    const std::vector<HistoryOperation>& history) {
   std::vector<Moment> operations;
-  const auto blamed = operations_named_in(violation.text, history);
+  const auto blamed = operations_named_by(violation, history);
   Instant from = blamed.empty() ? Instant() : violation.at;
   Instant to = blamed.empty() ? violation.at : Instant();
   const auto add = [&](const HistoryOperation& one, bool inferred) {

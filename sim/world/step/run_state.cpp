@@ -64,7 +64,7 @@ void RunState::report(Violation violation) {
   if (is_ignored(scenario, violation.rule)) return;
   if (options.listener) {
     options.listener(TracedViolation{violation.at, steps, violation.node, violation.rule,
-                                     violation.text, violation.notices});
+                                     violation.text, violation.notices, violation.operations});
   }
   violations.push_back(std::move(violation));
 }

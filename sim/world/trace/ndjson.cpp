@@ -165,6 +165,19 @@ void append(Buffer& out, const TracedViolation& violation) {
       named.close();
     });
   }
+  if (!violation.operations.empty()) {
+    array(object.key("operations"), violation.operations, [&](const NamedOperation& operation) {
+      Object named(out);
+      named.number("id", operation.id);
+      named.node("client", operation.client);
+      named.text("verb", operation.verb);
+      named.number("invoked", operation.invoked.ns());
+      if (operation.returned) named.number("returned", operation.returned->ns());
+      if (operation.found) named.text("found", *operation.found);
+      if (operation.is_rejected) named.truth("rejected", true);
+      named.close();
+    });
+  }
   object.close();
 }
 

@@ -12,6 +12,7 @@
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
 #include "sim/check/named_notice.hpp"
+#include "sim/check/named_operation.hpp"
 
 namespace lockstep::sim {
 
@@ -87,6 +88,7 @@ struct TracedViolation {
   std::string rule;  // "election safety"
   std::string text;
   NamedNotices notices = {};
+  NamedOperations operations = {};
 };
 
 using TraceLine = std::variant<TracedStep, TracedDrop, TracedFault, TracedViolation>;

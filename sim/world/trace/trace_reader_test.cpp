@@ -43,6 +43,14 @@ TEST_CASE("a trace that is read back writes the same lines") {
       TracedDrop{Instant(7), n2, 12},
       TracedFault{Instant(8), "partition", "cut n1 | n2", {n1}, {{n1, n2}, {n2, n1}}},
       TracedViolation{Instant(9), 17, n1, "election safety", "two leaders"},
+      TracedViolation{
+          Instant(9),
+          17,
+          n1,
+          "names operations",
+          "",
+          {},
+          {{3, n2, "get", Instant(1), Instant(2), "", true}, {4, n1, "put", Instant(1)}}},
       TracedViolation{Instant(9), 17, n1, "names none", "", std::vector<NamedNotice>()},
       TracedViolation{Instant(9), 17, n1, "names one", "", std::vector{NamedNotice{n2, "won", 3}}}};
   const std::string text = text_of(lines);

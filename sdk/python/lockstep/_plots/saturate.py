@@ -347,6 +347,7 @@ def open_folder(experiment: Experiment) -> SaturationFolder:
 def saturate_in(experiment: Experiment, folder: SaturationFolder) -> int:
     """After any failure but a violation, the folder can be resumed."""
     experiment.is_resumed = folder.is_resumed
+    os.environ["_LOCKSTEP_CALLER_RESUMES"] = "1"  # a sweep's own advice would have the user resume only that sweep
     if folder.is_resumed:
         print(f"resuming {output.shown(folder.path)}", flush=True)
     try:
@@ -360,9 +361,7 @@ def saturate_in(experiment: Experiment, folder: SaturationFolder) -> int:
     except UserError as error:
         if error.code not in (INTERNAL, INTERRUPTED):
             raise
-        # The sweep's own advice would have the user resume only that sweep.
-        reason = [line for line in str(error).splitlines() if "shards are missing" not in line]
-        print(*reason, "lockstep: not finished; repeat the command to resume", sep="\n", file=sys.stderr)
+        print(error, "lockstep: not finished; repeat the command to resume", sep="\n", file=sys.stderr)
         return int(error.code)
     folder.finish()
     return code

@@ -162,8 +162,9 @@ class HistoryJudge {
     if (found.could_find_duplicate) outcome_.checks.judged(duplicate_rule);
     if (found.duplicate) {
       const HistoryOperation& read = *found.duplicate->read;
-      violations_.push_back({duplicate_rule, duplicate_text(*found.duplicate, "was sent only once"),
-                             node_of(read), read.returned});
+      violations_.push_back(violation_at(read, duplicate_rule,
+                                         duplicate_text(*found.duplicate, "was sent only once"),
+                                         found.duplicate->write));
     } else if (found.excused_duplicate && !is_ignored(scenario_, duplicate_rule)) {
       const bool is_ok = found.excused_duplicate->write->outcome == HistoryOperation::Outcome::ok;
       outcome_.remarks.add(
@@ -389,20 +390,33 @@ class HistoryJudge {
                        named(*duplicate.write), predicate);
   }
 
+  [[nodiscard]] Violation violation_at(const HistoryOperation& read, std::string rule,
+                                       std::string text, const HistoryOperation* write) const {
+    Violation violation{std::move(rule), std::move(text), node_of(read), read.returned};
+    if (write != nullptr) violation.operations.push_back(named_operation(*write));
+    violation.operations.push_back(named_operation(read));
+    return violation;
+  }
+
   [[nodiscard]] Violation unwritten_violation(const HistoryOperation& read, const std::string& key,
                                               const std::string& value) const {
     std::string cause = "which no client wrote";
     if (!context_.settings.reads_first_contents)
       cause += "; if the store starts with it, set config.client.first_contents to \"read\"";
-    for (const HistoryOperation& one : with_single_writes(operations_)) {
+    const std::vector<HistoryOperation> singles = with_single_writes(operations_);
+    const HistoryOperation* failed = nullptr;
+    for (const HistoryOperation& one : singles) {
       if (one.key != key || one.outcome != HistoryOperation::Outcome::failed || one.value.empty())
         continue;
       if (one.is("append") ? value.find(one.value) != std::string::npos : value == one.value)
-        cause = fmt::format("although {} was reported as failed ({})", named(one), one.reason);
+        failed = &one;
     }
-    return {"unwritten value",
-            fmt::format("{} found {}, {}", read_text(read, key), in_quotes(value), cause),
-            node_of(read), read.returned};
+    if (failed != nullptr)
+      cause =
+          fmt::format("although {} was reported as failed ({})", named(*failed), failed->reason);
+    return violation_at(
+        read, "unwritten value",
+        fmt::format("{} found {}, {}", read_text(read, key), in_quotes(value), cause), failed);
   }
 
   void report_loss(const std::map<std::uint64_t, const HistoryOperation*>& lost) {
@@ -421,10 +435,11 @@ class HistoryJudge {
                           display_name(node_of(write)), to_text(write.returned));
     // The writes of the first contents and of earlier rounds' endings can be lost too.
     const auto acknowledged = std::max<std::uint64_t>(writes_.ok, lost.size());
-    violations_.push_back({"lost write",
-                           fmt::format("{}, but {} {}; {} of {} acknowledged writes lost", origin,
-                                       read_text(read), found, lost.size(), acknowledged),
-                           node_of(read), read.returned});
+    violations_.push_back(
+        violation_at(read, "lost write",
+                     fmt::format("{}, but {} {}; {} of {} acknowledged writes lost", origin,
+                                 read_text(read), found, lost.size(), acknowledged),
+                     is_first_contents(write) ? nullptr : &write));
   }
 
   // Then the client is the more likely culprit, unless a fault came before the first read.
