@@ -163,9 +163,9 @@ std::string objection_to_count(const MemberChange& change, const raft::Configura
   const std::size_t count = after.size();
   if (change.even || count % 2 == 1 || count == before || count == 0 || after == voters) return "";
   return fmt::format(
-      "that leaves {} voters, of which {} must be up, so it tolerates no more failures than {} "
-      "voters; add or remove two at a time, or replace one",
-      count, count / 2 + 1, count + 1);
+      "that leaves {} voters, of which {} must be up, so it tolerates no more failures than {}; "
+      "add or remove two at a time, or replace one",
+      count, count / 2 + 1, count - 1);
 }
 
 }  // namespace

@@ -150,7 +150,7 @@ def check_changes(program, ctl_program, folder):
                   members(cluster, 1))
         with Writers(cluster, [1, 1]) as writers:
             one = ctl("members", "add", cluster.place(4), "--token", TOKEN)
-            check(one.code == 3 and "no more failures than 5" in one.err, "four voters bear no more than three", one)
+            check(one.code == 3 and "no more failures than 3" in one.err, "four voters bear no more than three", one)
             change([1, 2, 3, 4, 5], "add", cluster.place(4), cluster.place(5))
             cluster.kill(3)
             change([1, 2, 4, 5, 6], "replace", 3, cluster.place(6))
