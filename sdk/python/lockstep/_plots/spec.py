@@ -1,4 +1,4 @@
-"""A plot spec: a small JSON file that says what to draw. docs/how-to/plot.md has every key.
+"""A plot spec: a small JSON file that says what to draw. docs/reference/plots.md has every key.
 
 Every error names the file and the key, and says what to do; unknown keys are refused.
 """
