@@ -59,14 +59,14 @@ def check_program(checks, scratch, program):
 
 
 def check_page(checks, scratch, program):
-    names = {}
+    page, names = "docs/how-to/analyse_in_python.md", {}
     with working_in(scratch, program), matplotlib.rc_context({"font.size": 31}):
-        for block in re.findall(r"```python\n(.*?)```", (ROOT / "docs/how-to/analyse.md").read_text(), re.DOTALL):
+        for block in re.findall(r"```python\n(.*?)```", (ROOT / page).read_text(), re.DOTALL):
             exec(block, names)
         checks.equal(matplotlib.rcParams["font.size"], 31, "the caller's settings stay")
     run = names["run"]
     checks.that(math.isclose(run.history["latency_ms"].median(), run.runs["latency_p50_ms"][0]), "latencies")
-    checks.that((scratch / "elections.pdf").is_file(), "docs/how-to/analyse.md ends in a figure")
+    checks.that((scratch / "elections.pdf").is_file(), f"{page} ends in a figure")
     if not shutil.which("Rscript"):
         print("package.check_page: skipped in part: no Rscript (r-base-core)")
         return

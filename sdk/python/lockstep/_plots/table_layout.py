@@ -1,6 +1,6 @@
 """Recognises the rows of a spreadsheet that are not measurements: titles, units and summaries.
 
-sim/base/stats/table_layout.cpp follows the same rules, and docs/how-to/analyse.md describes them.
+sim/base/stats/table_layout.cpp follows the same rules, and docs/reference/statistics.md describes them.
 """
 
 import collections
