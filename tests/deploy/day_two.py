@@ -1,4 +1,4 @@
-"""docs/how-to/operate.md on five machines with the package. The trial fails if it leaves out a command."""
+"""The operators' guides on five machines with the package. The trial fails if it leaves out a command."""
 
 import json
 import re
@@ -8,7 +8,10 @@ from by_hand import CONFIG, PAGE, give, is_ready
 from machines import Machine
 from support import ROOT, Reader, blocks, check, package, wait_for
 
-OPERATING = "docs/how-to/operate.md"
+OPERATING, MEMBERS = "docs/how-to/operate.md", "docs/how-to/change_members.md"
+BACKING_UP, RECOVERING = "docs/how-to/back_up.md", "docs/how-to/recover.md"
+PAGES = (OPERATING, MEMBERS, BACKING_UP, RECOVERING, "docs/how-to/limit_memory.md",
+         *(f"docs/reference/{name}.md" for name in ("health", "membership", "backups", "memory")))
 FOLDER, SECRETS = "/var/lib/lockstep", "/etc/lockstep/secrets.env"
 MOVED = 9  # the second address of machine 3
 
@@ -74,7 +77,7 @@ class Operator:
         for member, key in re.findall(r"lockstepd --id (\d) --join \S+ --join_key (\S+)", told):
             self.empty(int(member))
             self.say(f"sed -i '/^  \"members\"/,/^  ]/d' {CONFIG}\n" +
-                     blocks(OPERATING, "Replace a machine")[2].replace(" KEY", f" {key}"), int(member))
+                     blocks(MEMBERS, "Replace a machine")[2].replace(" KEY", f" {key}"), int(member))
 
     def members(self):
         asked = self.machines[1].attempt(f"{self.login}lockstepctl --json members")
@@ -115,6 +118,8 @@ def check_watching(operator):
     check(health["failures_tolerated"] == 1 and health["member"] in (1, 2, 3), "one member may fail", health)
     told = operator.say(f'set +e\n{blocks("docs/how-to/upgrade.md", "Upgrade")[0]}test $? = 3')
     check("nothing to finish" in told, "a new cluster has the newest level; the trial `upgrade` has an old one", told)
+    check("intact" in operator.say("lockstepctl backup --local --at 1 /var/backups/local"), "a member's own copy")
+    check("value" in operator.say(f"lockstepctl get --stale {operator.keys[0]}"), "a member's own value")
     secret = json.loads(operator.say("lockstepctl --json tokens add shop --write shop/"))["token"]
     operator.say("lockstepctl tokens add other --read other/")
 
@@ -160,7 +165,7 @@ def check_replacing(operator):
     operator.await_members([1, 2, 3])
     operator.empty(4)
     operator.machines[3].switch_off(in_order=False)
-    replace, start = blocks(OPERATING, "Replace a machine")[:2]
+    replace, start = blocks(MEMBERS, "Replace a machine")[:2]
     key = re.search(r"--join_key (\S+)", operator.say(replace))[1]
     tls = "--tls.certificate {0}/node-4.pem --tls.key {0}/node-4.key --tls.authority {0}/authority.pem"
     operator.detach(start.strip().replace("KEY", key).replace("FOLDER", FOLDER) + " --https.enabled true " +
@@ -187,7 +192,7 @@ def check_recovering(operator):
     operator.say("systemctl stop lockstepd")
     look = f"cat {FOLDER}/* /mnt/other/lockstep/* | sha256sum"
     before = operator.say(f"chown -R lockstep /mnt/other; {look}")
-    compare, = blocks(OPERATING, "Recover from the loss of a majority")
+    compare, = blocks(RECOVERING, "Recover from the loss of a majority")
     check("member 1 becomes" in operator.say(compare) and operator.say(look) == before,
           "it proposes, and changes nothing")
     operator.say(f"{compare.strip()} --yes")
@@ -196,7 +201,7 @@ def check_recovering(operator):
 
 def check_restoring(operator):
     """All folders are lost."""
-    backup, restore = blocks(OPERATING, "Back up and restore")
+    backup, restore = blocks(BACKING_UP)
     operator.say(f"{backup}lockstepctl put later 2; chown lockstep /var/backups/monday")
     operator.empty(1, 2, 5)
     operator.say(restore)
@@ -212,5 +217,5 @@ def check_day_two(folder):
     for part in (check_founding, check_watching, check_growing, check_moving, check_replacing, check_recovering,
                  check_restoring):
         part(operator)
-    left = unsaid((ROOT / OPERATING).read_text(), operator.said)
-    check(not left, "every command of the page was said", left)
+    left = unsaid("".join((ROOT / page).read_text() for page in PAGES), operator.said)
+    check(not left, "every command of the pages was said", left)

@@ -31,7 +31,8 @@ SKIPPED = 77
 PAGE_SECONDS = 600
 FOLLOWED_ELSEWHERE = ("docs/tutorials/add_a_protocol.md", "docs/how-to/operate.md", "docs/how-to/install.md",
                       "docs/reference/built_in_protocols.md", "docs/tutorials/python_protocol.md",
-                      "docs/tutorials/replicated_register.md", "docs/how-to/upgrade.md")
+                      "docs/tutorials/replicated_register.md", "docs/how-to/upgrade.md",
+                      "docs/how-to/change_members.md", "docs/how-to/back_up.md", "docs/how-to/recover.md")
 # Words of ./lockstep that are none of the program.
 OTHER_WORDS = ("demo", "test", "plot", "reproduce", "study", "mutants", "new", "install", "package", "node", "ctl",
                "agenda", "wheel", "serve", "saturate", "library", "cluster", "evaluate")
