@@ -33,7 +33,7 @@ def parser() -> plot.Parser:
         "as a PDF too if pdflatex is installed. Exit 1 if a run or an assertion did not pass, and 2 if a result is "
         "undecided. The draft is written in both cases."))
     made.add_argument("file", nargs="?", type=pathlib.Path, default=FIVE_SYSTEMS, metavar="FILE",
-                      help="evaluation file (docs/how-to/share_results.md); by default, that of the five systems")
+                      help="evaluation file (docs/reference/reports.md); by default, that of the five systems")
     made.add_argument("--set", type=plot.assignment, action="append", default=[], metavar="PATH=VALUE",
                       help="override a value of every scenario, as in --set sweep.repeat=2; may be repeated")
     made.add_argument("--out", type=pathlib.Path, default="results/evaluations", metavar="FOLDER",

@@ -1,6 +1,6 @@
 """An evaluation file: the sections of a paper, and the plot specs that each of them shows.
 
-docs/how-to/share_results.md has every key. The whole file is checked before anything runs.
+docs/reference/reports.md has every key. The whole file is checked before anything runs.
 """
 
 import dataclasses
