@@ -130,7 +130,7 @@ class Byzantine(Case):
         self.assertIn("agreement", self.lockstep(*campaign, "--set", "config.trusts_proofs=true", code=1))
 
     def test_the_guide(self):
-        page = (ROOT / "docs/how-to/test_byzantine_protocols.md").read_text()
+        page = (ROOT / "docs/how-to/test_byzantine_in_cpp.md").read_text()
         source = " ".join((ROOT / "tests/author/certify.cpp").read_text().split())
         for block in re.findall(r"```cpp\n(.*?)```", page, re.S):
             self.assertIn(" ".join(block.split()), source)
