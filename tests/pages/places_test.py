@@ -18,6 +18,9 @@ from support import Checks  # noqa: E402
 
 PATH = re.compile(r"[A-Za-z_][\w.*<>-]*(/[\w.*<>-]+)+/?")
 TAGS = ("sh", "text", "json", "jsonc", "cpp", "cmake", "sql", "python", "go", "diff")
+GUIDE_WORDS = 900  # a guide should have about 800
+# Installing, upgrading, and the contributors' pages.
+LONG_GUIDES = ("install", "upgrade", "build_and_test", "work_on_the_fuzzer")
 
 
 def check_links(checks, page, pages):
@@ -61,6 +64,17 @@ def check_seeds(checks, page):
     for block in page.blocks:
         found = re.search(r"\bseed-\d+\.|^seed \d+: ", block.text, re.M)
         checks.that(not found, f"{block}: names no seed of a finding; write … or seed-*.json", found and found[0])
+
+
+def check_length(checks, page):
+    """A guide stays short. Its commands and their output count, but a table that a program generates does not."""
+    path = pathlib.Path(page.name)
+    if path.parent.name != "how-to" or path.stem in LONG_GUIDES:
+        return
+    text = re.sub(r"<!-- Generated .*-->\n\n(\|.*\n)+", "", (ROOT / path).read_text(encoding="utf-8"))
+    words = len(text.split())
+    checks.that(words <= GUIDE_WORDS, f"{page.name}: has at most {GUIDE_WORDS} words",
+                f"it has {words}; move its rules to docs/reference, or make a guide for each of its goals")
 
 
 def check_index(checks):
@@ -158,6 +172,7 @@ def main():
     for name in manual():
         check_blocks(checks, pages[name])
         check_seeds(checks, pages[name])
+        check_length(checks, pages[name])
     check_index(checks)
     check_subcommands(checks)
     check_glossary(checks)
