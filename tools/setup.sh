@@ -292,6 +292,17 @@ set_up_packages() {
   release_lock
 }
 
+# Builds the manual's site in build/site, from where an installation takes it. Those who cannot install MkDocs get an
+# installation without the site.
+set_up_site() {
+  if ((EUID == 0)) || can_sudo; then set_up_packages docs; fi
+  if "${build_env[@]}" sh -c 'command -v mkdocs' >/dev/null; then
+    "${build_env[@]}" python3 -B "$root/tools/docs_command.py" --no-open >/dev/null || exit
+  else
+    complain 'the manual is included only as Markdown; for the site, install the packages mkdocs and mkdocs-material'
+  fi
+}
+
 # Python is the first one found, as for every other tool; CMake alone would take the newest.
 readonly plain_build=(-DCMAKE_BUILD_TYPE=Release -DCMAKE_CXX_COMPILER=g++
   -DPython3_FIND_STRATEGY=LOCATION)

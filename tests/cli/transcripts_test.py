@@ -26,6 +26,7 @@ WITHOUT_TRANSCRIPT = {
     "bench": "it prints measured times",
     "calibrate": "it prints measured times",
     "debug": "it serves a page until Ctrl-C",
+    "docs": "it builds a site; the test site checks its output",
     "maelstrom": "it needs ptrace; the manual's page shows its output, which pages.commands checks",
     **dict.fromkeys(("cluster", "node", "serve", "ctl", "agenda"),
                     "it needs real nodes; the manual's pages show its output, which pages.commands checks"),

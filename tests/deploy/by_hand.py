@@ -141,6 +141,8 @@ def check_ansible(folder):
     install, choose, shard, change = blocks("deploy/ansible/README.md")
     reader.follow(install)
     await_all(machines)
+    use, = blocks("docs/tutorials/first_deployment.md", "Write a key")
+    check(reader.follow(f"({use})").strip().endswith("hello"), "the tutorial's key is written and read")
     said = reader.follow(change)
     check(all('"warning"' in one.run(f"cat {CONFIG}") for one in machines.values()), "settings reach every member",
           said)

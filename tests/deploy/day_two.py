@@ -116,7 +116,7 @@ def check_watching(operator):
                  "lockstepctl ready --restart")
     health = json.loads(operator.say("lockstepctl status --json"))["health"]
     check(health["failures_tolerated"] == 1 and health["member"] in (1, 2, 3), "one member may fail", health)
-    told = operator.say(f'set +e\n{blocks("docs/how-to/upgrade.md", "Upgrade")[0]}test $? = 3')
+    told = operator.say(f'set +e\n{blocks("docs/how-to/upgrade.md", "Upgrade the cluster")[0]}test $? = 3')
     check("nothing to finish" in told, "a new cluster has the newest level; the trial `upgrade` has an old one", told)
     check("intact" in operator.say("lockstepctl backup --local --at 1 /var/backups/local"), "a member's own copy")
     check("value" in operator.say(f"lockstepctl get --stale {operator.keys[0]}"), "a member's own value")

@@ -191,8 +191,9 @@ def follow_pages(cloud, folder):
     writer.start()
     check_day_two(cloud, folder, reader, writer)
     writer.finish()
-    *keeping, everything = blocks(f"{PAGES}/README.md", "Destroy the cluster")[0].splitlines()
-    check(reader.follow("\n".join(keeping)).strip().endswith("hello"), "the same cluster comes back")
+    keeping, everything = blocks(f"{PAGES}/README.md", "Destroy the cluster")
+    check(reader.follow(f"{keeping}../../deploy.sh\nlockstepctl get greeting").strip().endswith("hello"),
+          "the same cluster comes back")
     writer.check_all_there("after destroy.sh and deploy.sh")
     reader.follow(everything)
     check(not machines_in(folder) and not list(folder.glob("disk-*")), "with --disks nothing is left")

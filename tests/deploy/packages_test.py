@@ -42,6 +42,8 @@ def check_packages(folder):
         debugger.terminate()
     check(printed.startswith(b"Open http://127.0.0.1:"), "the debugger finds its server", printed)
     check("failover" in lockstep("study").stdout, "the studies are there")
+    check(lockstep("docs", "--no-open").stdout.endswith("/usr/share/lockstep/site/docs/index.html\n"),
+          "so is the manual's site")
     check("etcd_lease" in lockstep("program").stdout, "so are the examples of whole programs")
     check("lockstep-node" in lockstep("run", story, "--on", "processes").stderr, "lockstepd is another package")
     check("lockstep-dev" in lockstep("new", "my_ring").stderr, "so are the headers")

@@ -32,10 +32,11 @@ PAGE_SECONDS = 600
 FOLLOWED_ELSEWHERE = ("docs/tutorials/add_a_protocol.md", "docs/how-to/operate.md", "docs/how-to/install.md",
                       "docs/reference/built_in_protocols.md", "docs/tutorials/python_protocol.md",
                       "docs/tutorials/replicated_register.md", "docs/how-to/upgrade.md",
-                      "docs/how-to/change_members.md", "docs/how-to/back_up.md", "docs/how-to/recover.md")
+                      "docs/how-to/change_members.md", "docs/how-to/back_up.md", "docs/how-to/recover.md",
+                      "docs/tutorials/first_deployment.md")
 # Words of ./lockstep that are none of the program.
 OTHER_WORDS = ("demo", "test", "plot", "reproduce", "study", "mutants", "new", "install", "package", "node", "ctl",
-               "agenda", "wheel", "serve", "saturate", "library", "cluster", "evaluate")
+               "agenda", "wheel", "serve", "saturate", "library", "cluster", "evaluate", "docs")
 # The set-up's tools: all is built, and what is not installed stays so. `./lockstep test` selects its tests but
 # runs none, because this script is one of them.
 TOOLS = {"cmake": "", "ctest": "", "ninja": "", "dpkg": "", "sudo": 'exec "$@"',

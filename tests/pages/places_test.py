@@ -12,7 +12,9 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "cli"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "tools" / "manual"))
 
+from navigation import Mistake, Navigation  # noqa: E402
 from page import MADE, ROOT, Page, manual, tracked  # noqa: E402
 from support import Checks  # noqa: E402
 
@@ -78,10 +80,11 @@ def check_length(checks, page):
 
 
 def check_index(checks):
-    """The manual's index links every page."""
-    linked = {target.partition("#")[0] for _, target in Page("docs/README.md").links()}
-    pages = {name.removeprefix("docs/") for name in manual() if not name.startswith("docs/examples/")}
-    checks.equal(pages - linked - {"README.md"}, set(), "docs/README.md: the pages that it does not link")
+    """The site's navigation, which comes from the manual's index, has every page."""
+    try:
+        checks.that(len(Navigation(ROOT).entries) > 5, "docs/README.md: has the sections of the navigation")
+    except Mistake as mistake:
+        checks.that(False, "docs/README.md: links every page", mistake)
 
 
 def check_subcommands(checks):

@@ -150,6 +150,7 @@ class Release(unittest.TestCase):
                 ("lockstep demo election", 0, "bans n4"),
                 ("lockstep demo elections", 64, "choose one of store"),
                 ("python running.py", 0, "both clusters work"),
+                ("lockstep docs --no-open", 0, "site/docs/index.html"),
                 ("lockstep program", 0, "etcd_lease"),
                 ("lockstep new mine --python; lockstep mutants mine/mine.py --changes 1", 0, "changes: 1 "),
                 ("lockstep explore scenarios/two_phase_commit/every_order.json", 0, "verdict: complete"),

@@ -15,7 +15,7 @@ import headers
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 RELEASES = ("18bf908", "c045483", "d64806e", "44b99f1", "111e662")  # f885ff7 installed no headers
-UPGRADE_PAGE = "docs/reference/compatibility.md"
+UPGRADE_PAGE = "docs/how-to/upgrade.md"
 NOT_CODE = re.compile(r'//[^\n]*|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\])\'|^#(?:[^\n]*\\\n)*[^\n]*',
                       re.S | re.M)
 NOT_A_MEMBER = re.compile(r"\b(using|static|friend|template|operator|struct|class|enum|typedef)\b")

@@ -32,7 +32,7 @@ CEILINGS = (
             r"\b(?:runs_programs|runs_maelstrom|tests_programs?|tests_servers?|of_programs|is_maelstrom|is_server"
             r'|programs_protocol_name)\b|\bprograms\.empty\(|"maelstrom"|"programs"'),
     Ceiling(57, "names of faults as literals",
-            "ask for a trait of the fault, or name it as a FaultType (docs/explanation/faults.md)", SEARCHES,
+            "ask for a trait of the fault, or name it as a FaultType (docs/reference/add_a_fault.md)", SEARCHES,
             r'"FAULT"', counts_lines=False),
     Ceiling(21, "lines that compare a rule's name with a literal",
             "declare the property in the table of rules (sim/scenario/rule_table.cpp)", ("sim/",),

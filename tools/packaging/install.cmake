@@ -22,6 +22,13 @@ function(install_mutation_tools folder)
   install(DIRECTORY tools/mutation DESTINATION ${folder} ${ARGN} PATTERN __pycache__ EXCLUDE)
 endfunction()
 
+# The script of `lockstep docs`, and the site if `./lockstep docs` has built it. The site is not below share/doc, which
+# minimal systems leave out. wheel.cmake calls this too.
+function(install_site folder)
+  install(FILES tools/docs_command.py DESTINATION ${folder}/tools ${ARGN})
+  install(DIRECTORY build/site DESTINATION ${folder} OPTIONAL MESSAGE_NEVER ${ARGN})
+endfunction()
+
 install(TARGETS lockstep RUNTIME DESTINATION lib/lockstep COMPONENT lockstep)
 install(PROGRAMS tools/packaging/lockstep.sh DESTINATION share/lockstep RENAME lockstep COMPONENT lockstep)
 install_link(bin/lockstep ../share/lockstep/lockstep lockstep)
@@ -29,6 +36,7 @@ install(PROGRAMS tools/study.sh tools/new.py tools/program.py DESTINATION share/
 install(FILES tools/subcommands.sh tools/subcommands.txt tools/steps.py tools/unpack.py DESTINATION share/lockstep/tools COMPONENT lockstep)
 install_cluster_tools(share/lockstep/tools COMPONENT lockstep)
 install_mutation_tools(share/lockstep/tools COMPONENT lockstep)
+install_site(share/lockstep COMPONENT lockstep)
 install(DIRECTORY tools/new DESTINATION share/lockstep/tools COMPONENT lockstep PATTERN __pycache__ EXCLUDE)
 install(DIRECTORY sdk/python DESTINATION share/lockstep COMPONENT lockstep PATTERN __pycache__ EXCLUDE PATTERN .mypy_cache EXCLUDE)
 install(DIRECTORY scenarios plots DESTINATION share/lockstep COMPONENT lockstep PATTERN __pycache__ EXCLUDE PATTERN .gitignore EXCLUDE)

@@ -35,7 +35,7 @@ def page(program: str) -> str:
             parts.append(f".SH NAME\n{name} \\- {roff(summary)}\n")
         title = " ".join([name, *words]) if words else "DESCRIPTION"
         parts.append(f'.SH "{roff(title)}"\n.nf\n{roff(text)}.fi\n')
-    return "".join(parts) + ".SH SEE ALSO\nThe pages below /usr/share/doc/lockstep, of the package lockstep.\n"
+    return "".join(parts) + ".SH SEE ALSO\nThe manual, which the command lockstep docs opens (package lockstep).\n"
 
 
 if __name__ == "__main__":

@@ -58,6 +58,7 @@ fi
 set_up_packages package
 [[ -z $image ]] || set_up_packages image
 set_up programs
+set_up_site
 [[ -n $quick ]] || set_up lockstep-train
 
 take_lock

@@ -16,6 +16,7 @@ install(PROGRAMS tools/study.sh tools/new.py tools/program.py DESTINATION ${pref
 install(FILES tools/subcommands.txt tools/steps.py tools/unpack.py DESTINATION ${prefix}/share/lockstep/tools ${rest})
 install_cluster_tools(${prefix}/share/lockstep/tools ${rest})
 install_mutation_tools(${prefix}/share/lockstep/tools ${rest})
+install_site(${prefix}/share/lockstep ${rest})
 install(DIRECTORY sim/hosted/go DESTINATION ${prefix}/share/lockstep ${rest} PATTERN *_test.go EXCLUDE)
 install(FILES README.md CITATION.cff DESTINATION ${prefix}/share/doc/lockstep ${rest})
 install(DIRECTORY docs DESTINATION ${prefix}/share/doc/lockstep ${rest} ${sources})
