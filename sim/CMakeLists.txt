@@ -59,10 +59,11 @@ sim_part(sim_world FOLDERS world USES sim_check sim_faults sim_trace)
 
 sim_part(sim_scratch COLD FOLDERS hosted/maelstrom/scratch_directory.cpp hosted/supervisor/launch.cpp)
 sim_part(sim_supervisor FOLDERS hosted/supervisor USES sim_scratch)
-sim_part(sim_maelstrom COLD FOLDERS hosted/maelstrom USES sim_supervisor sim_hosted sim_check_external)
+sim_part(sim_log_check COLD FOLDERS hosted/maelstrom/kafka_check.cpp USES sim_check_external)
+sim_part(sim_maelstrom COLD FOLDERS hosted/maelstrom USES sim_supervisor sim_hosted sim_log_check)
 sim_part(sim_programs_network FOLDERS hosted/programs/network hosted/programs/sockets USES sim_supervisor)
 sim_part(sim_programs_disk FOLDERS hosted/programs/disk USES sim_supervisor)
-sim_part(sim_programs_clients COLD FOLDERS hosted/programs/clients USES sim_judging)
+sim_part(sim_programs_clients COLD FOLDERS hosted/programs/clients USES sim_judging sim_log_check)
 sim_part(sim_programs_world COLD FOLDERS hosted/programs/simulation.cpp USES sim_world)
 sim_part(sim_programs COLD FOLDERS hosted/programs
          USES sim_programs_network sim_programs_disk sim_programs_clients sim_programs_world)

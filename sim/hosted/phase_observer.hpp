@@ -1,8 +1,11 @@
-// Tells a campaign about the start-up and the crash points of a run of unmodified servers.
+// Tells a campaign about the start-up, the crash points and the coverage conditions of a run of
+// unmodified servers.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "sim/hosted/step_observer.hpp"
@@ -23,6 +26,7 @@ class PhaseObserver final : public StepObserver {
   std::uint64_t awaited_points = 0;  // that were reached
   // Those of the same node afterwards, until an operation succeeds or the faults end.
   std::uint64_t points_in_recovery = 0;
+  std::set<std::string> conditions;  // that the programs have declared, whether met or not
 };
 
 }  // namespace lockstep::hosted

@@ -1,5 +1,7 @@
 #include "sim/scenario/hosted_rules.hpp"
 
+#include <algorithm>
+
 namespace lockstep::sim {
 
 using enum RuleKind;
@@ -38,6 +40,9 @@ const RuleRows& service_rule_table() {
 }
 
 const RuleRows& server_rule_table() {
+  const auto of_logs = [](std::string_view name) {
+    return RuleRow{*std::ranges::find(maelstrom_rule_table(), name, &RuleSpec::name), by_rule};
+  };
   static const RuleRows table{
       {{"lost write",
         safety,
@@ -54,6 +59,19 @@ const RuleRows& server_rule_table() {
         "No read returns an added or appended element more often than it was written.",
         {"read of an element that was sent once"}},
        by_rule},
+      of_logs("offset conflict"),
+      of_logs("offset order"),
+      of_logs("skipped offset"),
+      {{"log line",
+        safety,
+        "No line of a server's log matches config.fail_on_log.",
+        {"line in the log of each node that has patterns"}},
+       by_cause},
+      {{"server assertion",
+        safety,
+        "No program reports a false 'always' assertion, or reaches an 'unreachable' one.",
+        {"evaluated 'always' assertion, or declared 'unreachable' one"}},
+       by_cause},
       {{"server crashed",
         safety,
         "No process of a server dies of a signal or with a stack trace, unless a fault excuses it.",

@@ -4,6 +4,7 @@
 #include "sim/scenario/fuzz_limits.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/program_conditions.hpp"
 #include "sim/scenario/program_files.hpp"
 #include "sim/scenario/promised_models.hpp"
 #include "sim/scenario/protocol_description.hpp"
@@ -142,8 +143,12 @@ Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& 
   }
   if (const auto strict = reader.take("strict")) expect.strict = strict->boolean();
   if (const auto sometimes = reader.take("sometimes")) {
-    for (const Value& item : sometimes->items())
-      expect.sometimes.push_back(context.format.witnesses[item.choice(context.format.witnesses)]);
+    const std::vector<std::string>& known = context.format.witnesses;
+    for (const Value& item : sometimes->items()) {
+      const bool is_of_program =
+          runs_programs(context.format) && item.string().starts_with(program_condition_prefix);
+      expect.sometimes.push_back(is_of_program ? item.string() : known[item.choice(known)]);
+    }
   }
   if (const auto violates = reader.take("violates")) {
     expect.violates = rules[violates->choice(rules)];

@@ -48,7 +48,10 @@ void read_arguments(const Value& value, Operation& operation) {
     operation.value = value.string();
     return;
   }
-  if (operation.verb == "get" || operation.verb == "delete") {
+  // A client's own operation of such a name has a value, and a poll may have an offset.
+  const bool takes_message = operation.verb == "dequeue" || operation.verb == "poll";
+  if (operation.verb == "get" || operation.verb == "delete" ||
+      (takes_message && value.json().is_string())) {
     operation.key = value.string();
     return;
   }

@@ -67,6 +67,11 @@ Computer::Computer(const Site& site, NodeId id, const Program* program)
     facts_.hosts.push_back({display_name(host), address});
   }
   DiskSettings disk{.files = std::move(launch_.files), .epoch = epoch_};
+  disk.captured_path = assertion_file_in(launch_.environment);
+  if (!disk.captured_path.empty()) site.recorder.output_checks().expect_assertions();
+  disk.on_capture = [this](std::uint64_t opening, std::string_view bytes) {
+    if (!is_preparation_) site_.recorder.output_checks().add_assertions(site_, id_, opening, bytes);
+  };
   if (is_client(id)) {
     disk_ = make_disk(std::move(disk));
   } else {
@@ -284,6 +289,7 @@ void Computer::finish_log() { record_lines(log_.finish(site_.machine_time())); }
 void Computer::record_lines(std::vector<std::string> lines) {
   for (std::string& line : lines) {
     has_logged_ready_ = has_logged_ready_ || line.find(settings_.ready) != std::string::npos;
+    if (!is_preparation_) site_.recorder.output_checks().add_log_line(site_, id_, line);
     record(ProgramEvent::Kind::log, std::move(line));
   }
 }

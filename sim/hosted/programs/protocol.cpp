@@ -2,6 +2,7 @@
 
 #include <sys/resource.h>
 
+#include "sim/hosted/programs/output_checks.hpp"
 #include "sim/hosted/programs/testbed.hpp"
 #include "sim/scenario/program_files.hpp"
 
@@ -29,6 +30,7 @@ ProtocolFormat programs_format() {
         "start_refused", "bit_flipped", "misdirected", "tail_lost"})
     std::erase(format.witnesses, impossible);
   format.rules = client_rules();
+  format.rules.insert(format.rules.end(), {log_line_rule, assertion_rule});
   format.rules.insert(format.rules.end(),
                       {crashed_rule, exited_rule, stuck_rule, restart_rule, "internal check"});
   format.server_keys = node_keys();

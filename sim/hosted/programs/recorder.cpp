@@ -160,6 +160,10 @@ std::map<std::string, std::string> Recorder::unknown_name_lines() const {
   return lines;
 }
 
+void Recorder::announce_conditions() const {
+  if (phases_ != nullptr) phases_->conditions = output_checks_.conditions();
+}
+
 void Recorder::add_remarks(Remarks& remarks) const {
   for (const auto& [predicate, sentence] : unmodelled_sentences(unmodelled_))
     remarks.add(unmodelled_behaviour, text::one_line(sentence), text::one_line(predicate));

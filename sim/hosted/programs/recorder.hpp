@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/hosted/programs/messages.hpp"
+#include "sim/hosted/programs/output_checks.hpp"
 #include "sim/world/faults/message_kind.hpp"
 #include "sim/world/outcome.hpp"
 #include "sim/world/trace/program_events.hpp"
@@ -61,6 +62,10 @@ class Recorder {
   // A line for each host name that was looked up in vain.
   [[nodiscard]] std::map<std::string, std::string> unknown_name_lines() const;
 
+  [[nodiscard]] OutputChecks& output_checks() { return output_checks_; }
+  // Tells a campaign which coverage conditions the programs have.
+  void announce_conditions() const;
+
   // Adds the unmodelled things and the unknown names.
   void add_remarks(Remarks& remarks) const;
 
@@ -89,6 +94,7 @@ class Recorder {
   std::map<std::string, std::set<NodeId>> unknown_names_;
   std::vector<std::string_view> awaited_lines_;  // the words of triggers
   std::map<std::string, std::set<NodeId>> unmodelled_;
+  OutputChecks output_checks_;
 
   // Of the current step.
   MessageKind received_;

@@ -155,6 +155,16 @@ std::vector<std::string> read_packages(const std::optional<Value>& value) {
   return packages;
 }
 
+std::vector<std::string> read_log_patterns(const std::optional<Value>& value) {
+  std::vector<std::string> patterns;
+  for (const Value& item : one_or_many(value)) {
+    const std::string& pattern = patterns.emplace_back(item.string());
+    if (pattern.empty() || pattern.find('\n') != std::string::npos)
+      item.fail("is empty or has a line break; write a part of one line, such as \"panic\"");
+  }
+  return patterns;
+}
+
 Program read_optional_program(Reader& reader) {
   Program program;
   const auto command = reader.take("command"), commands = reader.take("commands");
@@ -186,6 +196,8 @@ NodeSettings read_node_settings(Reader& config, std::uint32_t number, std::uint3
   }
   node.packages = read_packages(config.take("packages"));
   node.ready = config.string("ready", "");
+  node.fail_on_log = read_log_patterns(config.take("fail_on_log"));
+  node.allow_in_log = read_log_patterns(config.take("allow_in_log"));
   node.on_exit = static_cast<NodeSettings::OnExit>(
       config.choice("on_exit", {"judge", "restart", "stay_down"}, 0));
   node.start_timeout = config.positive_duration("start_timeout", node.start_timeout);
@@ -331,9 +343,9 @@ Hosts hosts_of(const Scenario& scenario, const Settings& settings) {
 }
 
 std::vector<std::string> node_keys() {
-  return {"command",      "commands", "prepare",       "files",     "env",     "ports",
-          "packages",     "ready",    "start_timeout", "cpu_limit", "preempt", "root",
-          "strict_names", "on_exit",  "patch_go",      "host_names"};
+  return {"command",      "commands", "prepare",       "files",      "env",         "ports",
+          "packages",     "ready",    "start_timeout", "cpu_limit",  "preempt",     "root",
+          "strict_names", "on_exit",  "patch_go",      "host_names", "fail_on_log", "allow_in_log"};
 }
 
 Program read_program(Reader& reader, std::uint32_t /*nodes*/) {

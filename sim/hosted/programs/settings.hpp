@@ -60,6 +60,7 @@ struct NodeSettings {
   std::vector<std::string> host_names;  // in lower case
   std::vector<std::string> packages;
   std::string ready;  // a part of a log line; empty: the first port is open
+  std::vector<std::string> fail_on_log, allow_in_log;  // patterns
   OnExit on_exit = OnExit::judge;
   Duration start_timeout = seconds(30), cpu_limit = seconds(20);
   Ratio preemption;

@@ -97,6 +97,7 @@ Outcome Testbed::run(Fabric& fabric) {
 
 void Testbed::begin(Simulator& simulator) {
   cluster_.begin_phase(Phase::test, simulator, clients_);
+  recorder_.output_checks().report(state());
   Load& load = state().load;
   for (const Operation& write : first_contents_) {
     extended_.workload.script.push_back(write);
@@ -222,6 +223,8 @@ void Testbed::judge(Outcome& outcome) {
   RunState& state = this->state();
   for (Server& server : servers_) server.computer().finish_log();
   if (recorder_.has_news()) recorder_.flush(++state.steps, state.now);
+  recorder_.output_checks().judge(*cluster_.site, outcome);
+  recorder_.announce_conditions();
   for (const Server& server : servers_) {
     if (server.limit_met().empty()) continue;
     outcome.verdict = RunVerdict::undecided;
@@ -259,6 +262,7 @@ void Testbed::amend(Outcome& outcome) const {
                             " for the servers to become ready; make the duration longer");
   }
   list_server_checks(servers_, settings_, calm_since_.has_value(), outcome);
+  recorder_.output_checks().list(settings_, outcome.checks);
   recorder_.add_remarks(outcome.remarks);
   if (!recorder_.unmodelled_predicates().empty()) {
     outcome.checks.skipped("the effect of unmodelled behaviour",

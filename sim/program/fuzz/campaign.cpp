@@ -13,6 +13,7 @@
 #include "sim/program/fuzz/code/code_coverage.hpp"
 #include "sim/program/fuzz/corpus.hpp"
 #include "sim/program/fuzz/crash_points.hpp"
+#include "sim/program/fuzz/declared_conditions.hpp"
 #include "sim/program/fuzz/generation.hpp"
 #include "sim/program/fuzz/growth.hpp"
 #include "sim/program/fuzz/programs.hpp"
@@ -97,7 +98,7 @@ RunSummary perform(const CampaignPlan& plan, Generation& generation, const std::
   std::optional<guided::Observer> observer;
   if (is_observed) options.observers.push_back(&observer.emplace(scenario));
   hosted::PhaseObserver phases;
-  if (at_crash_point) options.observers.push_back(&phases);
+  if (subject_of(plan).has_phases) options.observers.push_back(&phases);
   hosted::SeenEvents events(options);
   Outcome outcome = difference ? execute_twice(scenario, options, *difference)
                                : execute(scenario, FabricKind::loop, options);
@@ -106,6 +107,7 @@ RunSummary perform(const CampaignPlan& plan, Generation& generation, const std::
   if (observer && outcome.verdict == RunVerdict::pass)
     feedback.scenario = generated ? scenario_text(*generated) : task.substr(1);
   RunSummary summary = summarise_run(scenario, std::move(outcome), events);
+  declare_conditions(phases.conditions, summary.seen);
   summary.feedback = std::move(feedback);
   if (at_crash_point) summary.report = crash_point_report(*at_crash_point, phases);
   summary.difference = std::move(difference);

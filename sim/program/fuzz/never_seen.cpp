@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/program/fuzz/declared_conditions.hpp"
 #include "sim/scenario/adversary.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/rounds.hpp"
@@ -155,7 +156,9 @@ Json NeverSeen::json(const Protocol& protocol) const {
     list("timers", definition->description().timers);
     list("requests", payload_names(definition->description().requests));
   }
-  list("coverage", own_conditions(protocol));
+  std::vector<std::string> conditions = own_conditions(protocol);
+  for (std::string& name : declared_conditions(*this)) conditions.push_back(std::move(name));
+  list("coverage", conditions);
   list("liveness", rules_with_deadline(protocol.format));
   return lists;
 }

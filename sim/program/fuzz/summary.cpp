@@ -12,6 +12,7 @@
 #include "sim/program/fuzz/code/code_coverage.hpp"
 #include "sim/program/fuzz/corpus.hpp"
 #include "sim/program/fuzz/crash_points.hpp"
+#include "sim/program/fuzz/declared_conditions.hpp"
 #include "sim/program/fuzz/fault_effects.hpp"
 #include "sim/program/fuzz/growth.hpp"
 #include "sim/program/fuzz/programs.hpp"
@@ -108,7 +109,8 @@ static std::string undecided_runs_text(const CampaignResult& result) {
 }
 
 static std::string never_seen_text(const CampaignPlan& plan, const CampaignResult& result) {
-  if (result.findings > 0 || !subject_of(plan).shows_steps) return {};
+  if (!subject_of(plan).shows_steps) return declared_conditions_text(result.never_seen);
+  if (result.findings > 0) return {};
   return result.never_seen.text(protocol_named(plan.protocol));
 }
 

@@ -13,6 +13,8 @@
 #include "sim/hosted/programs/clients/carrier.hpp"
 #include "sim/hosted/programs/clients/final_phase.hpp"
 #include "sim/hosted/programs/clients/history_checks.hpp"
+#include "sim/hosted/programs/clients/log_check.hpp"
+#include "sim/hosted/programs/clients/message_verbs.hpp"
 #include "sim/hosted/programs/clients/transactions.hpp"
 
 namespace lockstep::sim::programs {
@@ -20,12 +22,14 @@ namespace {
 
 // The elements of a set become a sorted JSON list. Those of a stream are joined, as if they had
 // been appended to a string.
-std::optional<std::string> found_text(const Json& value, bool is_set) {
+std::optional<std::string> found_text(const Json& value, KeyType type) {
   if (value.is_null() || (value.is_array() && value.empty())) return std::nullopt;
   if (!value.is_array()) return bare_text(value);
+  if (has_messages(type)) return lenient_dump(value);
   std::vector<std::string> elements;
   for (const Json& element : value) elements.push_back(bare_text(element));
-  if (!is_set) return fmt::format("{}", fmt::join(elements, ""));
+  if (type == KeyType::transactional_list) return lenient_dump(elements);
+  if (type != KeyType::set) return fmt::format("{}", fmt::join(elements, ""));
   std::ranges::sort(elements);
   elements.erase(std::unique(elements.begin(), elements.end()), elements.end());
   return lenient_dump(elements);
@@ -64,7 +68,7 @@ class SequentialClient final : public Client {
     const Instant expires = now + (is_script ? workload_.timeout : workload_.attempt_timeout);
     queue_.push_back({operation, expires, is_final});
     if (is_transaction(context_.settings, operation.verb))
-      add_steps(context_.scenario, queue_.back().operation);
+      add_steps(context_.settings, context_.scenario, queue_.back().operation);
     if (is_final) resumes_ = std::max(resumes_, now + final_attempt_.delay);
   }
 
@@ -114,6 +118,9 @@ class SequentialClient final : public Client {
                 context_.servers.size();
     }
     queue_.pop_front();
+    if (context_.key_type == KeyType::queue && current_->is(dequeue_verb)) current_->value.clear();
+    if (is_poll(*current_) && !first_offset_of(*current_))
+      current_->value = std::to_string(next_offsets_[current_->key]);
     deadline_ = now + workload_.timeout;
     context_.asked[current_->id] = context_.servers[server_].node;
     context_.send_times.push_back(
@@ -123,15 +130,21 @@ class SequentialClient final : public Client {
     return true;
   }
 
+  [[nodiscard]] bool is_poll(const HistoryOperation& operation) const {
+    return context_.key_type == KeyType::log && operation.is(poll_verb);
+  }
+
   HistoryOperation finish(ClientResult result, Instant now) {
     HistoryOperation operation = *std::exchange(current_, std::nullopt);
     // Many servers answer with nothing for an absent key, and only a script can write nothing.
-    const auto writes_nothing = [](const Operation& line) {
-      return line.value.empty() && line.verb != "get" && line.verb != "delete";
+    const KeyType type = context_.key_type;
+    const auto writes_nothing = [&](const Operation& line) {
+      return line.value.empty() && line.verb != read_verb_of(type) && line.verb != "delete";
     };
     if (result.value == "" && std::ranges::none_of(workload_.script, writes_nothing))
       result.value = nullptr;
-    const bool reads_set = operation.is("get") && context_.key_type == KeyType::set;
+    const bool reads_set = operation.is("get") && type == KeyType::set;
+    const bool reads = operation.is(read_verb_of(type));
     if (reads_set && !result.value.is_null() && !result.value.is_array()) {
       result = ClientResult::unknown("the workload has 'add', but the value " +
                                      in_quotes(bare_text(result.value)) + " is not a list");
@@ -139,17 +152,19 @@ class SequentialClient final : public Client {
     operation.outcome = result.outcome;
     if (result.is_ok()) {
       if (!is_standard_write(operation.verb) && operation.parts.empty())
-        operation.found = found_text(result.value, reads_set);
+        operation.found = found_text(result.value, reads ? type : KeyType::plain);
+      if (is_poll(operation)) next_offsets_[operation.key] = offset_after(operation);
       if (auto repeated = repeated_elements(reads_set ? result.value : Json()); !repeated.empty())
         context_.repeated[operation.id] = std::move(repeated);
       for (std::size_t next = 0; HistoryOperation::Part & part : operation.parts) {
-        if (!part.writes) part.value = found_text(result.value.at(next++), false);
+        if (!part.writes) part.value = found_text(result.value.at(next++), type);
         if (part.value == "") part.value.reset();
       }
       operation.swapped = operation.is("cas") && result.swapped;
       backoff_ = {};
       return operation;
     }
+    if (reads && type == KeyType::queue) operation.found = found_text(result.value, type);
     operation.reason = display_name(context_.servers[server_].node) + ": " + result.reason;
     if (result.unexplained_status)
       context_.unexplained_statuses[operation.id] = *result.unexplained_status;
@@ -176,6 +191,7 @@ class SequentialClient final : public Client {
   std::optional<HistoryOperation> current_;
   std::optional<std::size_t> latest_;      // the position of the operation that was sent last
   std::vector<std::uint64_t> just_begun_;  // the operations of the latest advance()
+  std::map<std::string, std::int64_t> next_offsets_;  // to poll, by key
   Instant deadline_, resumes_;
   Duration backoff_;
 };
@@ -202,7 +218,7 @@ class ClientsOfRun final : public Clients {
  public:
   ClientsOfRun(const Scenario& scenario, const Settings& settings, const Hosts& hosts)
       : context_{scenario, *settings.client, hosts, ports_for_clients(scenario, settings),
-                 key_type_of(scenario.workload)},
+                 key_type_of(*settings.client, scenario.workload)},
         patience_(scenario.expect.recovers_within.value_or(settings.recovery_timeout)) {
     begin_round();
   }
@@ -226,7 +242,7 @@ class ClientsOfRun final : public Clients {
     for (const Operation& line : workload.script) {
       if (is_standard_operation(line.verb)) keys.insert(line.key);
       if (!is_transaction(context_.settings, line.verb)) continue;
-      const auto steps = parse_steps(line.value);
+      const auto steps = parse_steps(context_.settings, line.value);
       for (const HistoryOperation::Part& step : steps.value()) keys.insert(step.key);
     }
     return {keys.begin(), keys.end()};
@@ -237,9 +253,9 @@ class ClientsOfRun final : public Clients {
     const KeyType type = context_.key_type;
     std::vector<Operation> writes;
     for (const Json& value :
-         type == KeyType::set ? Json::parse(*read.found) : Json::array({*read.found})) {
+         has_elements(type) ? Json::parse(*read.found) : Json::array({*read.found})) {
       Operation& write = writes.emplace_back();
-      write.verb = type == KeyType::set ? "add" : type == KeyType::list ? "append" : "put";
+      write.verb = type == KeyType::set ? "add" : type == KeyType::plain ? "put" : "append";
       write.key = read.key;
       write.value = value.get<std::string>();
     }
@@ -256,11 +272,12 @@ class ClientsOfRun final : public Clients {
   }
 
   bool has_recovered(const std::vector<HistoryOperation>& history) const override {
-    return !endings_.back().failure() && endings_.back().disputed_keys(history).empty();
+    const FinalPhase& ending = endings_.back();
+    return !ending.failure() && !ending.is_cut_off() && ending.disputed_keys(history).empty();
   }
 
   void begin_round() final {
-    endings_.emplace_back(context_.settings, patience_);
+    endings_.emplace_back(context_.settings, context_.key_type, patience_);
     first_final_.reset();
   }
 

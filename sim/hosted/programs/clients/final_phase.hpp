@@ -1,4 +1,5 @@
 // Plans the operations after the end of the faults: the final reads, and then one more write.
+// A queue or a log is read until it returns nothing.
 #pragma once
 
 #include <cstddef>
@@ -27,8 +28,8 @@ class FinalPhase {
   };
 
   // `patience` limits both the failures of one operation and the disagreement of the nodes.
-  FinalPhase(const ClientSettings& client, Duration patience)
-      : client_(client), patience_(patience) {}
+  FinalPhase(const ClientSettings& client, KeyType type, Duration patience)
+      : client_(client), type_(type), patience_(patience) {}
 
   // Nothing at the end. REQUIRES: the previous attempt has ended, and is last in the history.
   [[nodiscard]] std::optional<Attempt> next(const std::vector<HistoryOperation>& history);
@@ -39,8 +40,11 @@ class FinalPhase {
   [[nodiscard]] const std::optional<Failure>& failure() const { return failure_; }
   [[nodiscard]] bool has_ended() const { return stage_ == Stage::ended; }
   [[nodiscard]] bool has_all_reads() const {
-    return stage_ >= Stage::writing && !(failure_ && failure_->is_read);
+    return stage_ >= Stage::writing && !(failure_ && failure_->is_read) && !is_cut_off_;
   }
+  // Whether the reads were given up because they returned far more messages than were written.
+  [[nodiscard]] bool is_cut_off() const { return is_cut_off_; }
+  // Those on which the nodes disagree, or whose final reads still lack a message.
   [[nodiscard]] std::vector<std::string> disputed_keys(
       const std::vector<HistoryOperation>& history) const;
 
@@ -49,10 +53,16 @@ class FinalPhase {
 
   void begin(const std::vector<HistoryOperation>& history);
   void note_outcome(const std::vector<HistoryOperation>& history);
+  void note_messages(const HistoryOperation& read);
+  [[nodiscard]] std::size_t readers() const {
+    return client_.reads_each_node ? client_.nodes.size() : 1;
+  }
+  [[nodiscard]] std::int64_t& next_offset(const Attempt& poll);
   void plan_reads(const std::vector<std::string>& keys, Duration delay);
   void plan_more(const std::vector<HistoryOperation>& history);
 
   const ClientSettings& client_;
+  KeyType type_;
   Duration patience_;
   Stage stage_ = Stage::waiting;
   std::deque<Attempt> plan_;  // the first one is under way
@@ -62,6 +72,11 @@ class FinalPhase {
   std::optional<Instant> disputed_since_;
   Reads reads_;
   std::optional<Failure> failure_;
+  std::size_t first_ = 0;  // the position of the first attempt in the history
+  std::size_t reads_with_messages_ = 0;
+  int repetitions_ = 0;  // of the reads of disputed keys
+  bool is_cut_off_ = false;
+  std::map<std::string, std::vector<std::int64_t>> next_offsets_;  // by key, for each reader
 };
 
 }  // namespace lockstep::sim::programs

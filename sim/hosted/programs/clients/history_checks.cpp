@@ -13,6 +13,8 @@
 #include "sim/check/operations.hpp"
 #include "sim/hosted/programs/clients/judged.hpp"
 #include "sim/hosted/programs/clients/lost_writes.hpp"
+#include "sim/hosted/programs/clients/message_checks.hpp"
+#include "sim/hosted/programs/clients/own_rules.hpp"
 #include "sim/hosted/programs/clients/read_values.hpp"
 #include "sim/hosted/programs/clients/result.hpp"
 #include "sim/hosted/programs/clients/success_count.hpp"
@@ -50,7 +52,7 @@ class HistoryJudge {
       const bool is_local = is_answered_locally(one);
       total_.add(one, is_local);
       by_verb_[one.verb].add(one, is_local);
-      if (!is_standard_write(one.verb) &&
+      if (!is_single_write(context_.key_type, one.verb) &&
           std::ranges::none_of(one.parts, &HistoryOperation::Part::writes))
         continue;
       writes_.add(one, is_local);
@@ -59,28 +61,7 @@ class HistoryJudge {
     }
   }
 
-  // A rule is not listed if the workload has none of the operations that exercise it.
-  void list_own_rules() {
-    const ClientSettings& client = context_.settings;
-    for (const std::string& rule : client.rules) {
-      const auto named_verbs = client.exercised_by.find(rule);
-      bool is_used = false, is_exercised = has_violated(rule.c_str());
-      for (const std::string& verb : verbs_of_workload(scenario_.workload)) {
-        if (named_verbs != client.exercised_by.end() &&
-            std::ranges::count(named_verbs->second, verb) == 0)
-          continue;
-        const auto count = by_verb_.find(verb);
-        is_used = true;
-        if (count != by_verb_.end() && count->second.ok > count->second.local) is_exercised = true;
-      }
-      if (is_exercised) {
-        outcome_.checks.judged(rule);
-      } else if (is_used) {
-        doubt({rule}, "no operation that exercises the client's rule succeeded at a server",
-              "check the client, or make the faults milder", false);
-      }
-    }
-  }
+  void list_own_rules() { list_exercised_rules(context_, by_verb_, outcome_.checks); }
 
   // Returns false if the history says nothing about the servers.
   bool check_contact() {
@@ -116,9 +97,15 @@ class HistoryJudge {
     undecided(reason + ", although the client reported it as successful; " + ask_the_server);
   }
 
+  void check_messages() {
+    list_final_reads();
+    judge_messages(context_, history_, violations_, outcome_);
+  }
+
   void check_final_reads() {
     std::map<std::string_view, std::vector<const HistoryOperation*>> keys;
-    const std::vector<HistoryOperation> singles = with_single_writes(operations_);
+    const std::vector<HistoryOperation> singles =
+        with_single_writes(context_.settings, operations_);
     for (const HistoryOperation& one : singles) keys[one.key].push_back(&one);
     std::map<std::uint64_t, const HistoryOperation*> lost;  // the read that lacks each write
     std::optional<Violation> unwritten;
@@ -148,13 +135,15 @@ class HistoryJudge {
     std::vector<HistoryOperation> operations = operations_;
     for (HistoryOperation& one : operations) {
       if (is_transaction(context_.settings, one.verb) && one.parts.empty())
-        add_steps(scenario_, one);  // it is still under way
+        add_steps(context_.settings, scenario_, one);  // it is still under way
     }
     const auto was_sent_once = [&](const HistoryOperation& write) {
       return !context_.settings.program || traffic_of(write).requests == 1;
     };
     const ReadValueFindings found =
-        check_read_values(operations, is_set_, context_.repeated, was_sent_once);
+        context_.key_type == KeyType::transactional_list
+            ? check_read_lists(operations)
+            : check_read_values(operations, is_set_, context_.repeated, was_sent_once);
     if (found.unwritten && !has_violated("unwritten value")) {
       const auto& [read, key, value] = *found.unwritten;
       violations_.push_back(unwritten_violation(*read, key, value));
@@ -204,7 +193,7 @@ class HistoryJudge {
 
   void check_models(std::uint64_t search_steps) {
     judging::JudgedHistory judged = judged_history(context_, history_);
-    if (scenario_.expect.consistency.empty() && is_set_) {
+    if (scenario_.expect.consistency.empty() && context_.key_type == KeyType::set) {
       doubt({"linearizability"}, "sets have no consistency model by default",
             R"(put "consistency": "linearizable" or "linearizable": false in expect)", false);
     } else if (scenario_.expect.consistency.empty() && judged.operations.empty()) {
@@ -276,7 +265,7 @@ class HistoryJudge {
   [[nodiscard]] bool is_answered_locally(const HistoryOperation& operation) const {
     const OperationTraffic traffic = traffic_of(operation);
     return operation.outcome == HistoryOperation::Outcome::ok && !traffic.is_answered &&
-           (traffic.requests == 0 || operation.is("get"));
+           (traffic.requests == 0 || operation.is(read_verb_));
   }
   [[nodiscard]] std::vector<std::string> rules_of_workload() const {
     std::vector<std::string> rules{"lost write", "unwritten value", "recovery"};
@@ -306,11 +295,11 @@ class HistoryJudge {
   }
 
   [[nodiscard]] bool is_own_operation(const std::string& verb) const {
-    return !is_standard_operation(verb) && !is_transaction(context_.settings, verb);
+    return context_.settings.is_own(verb);
   }
   [[nodiscard]] bool has_found_a_value() const {
     return std::ranges::any_of(operations_,
-                               [](const auto& one) { return one.is("get") && one.found; });
+                               [&](const auto& one) { return one.is(read_verb_) && one.found; });
   }
 
   void undecided(std::string reason) {
@@ -329,6 +318,8 @@ class HistoryJudge {
 
   void doubt_final_phase(const std::vector<std::string>& rules) {
     if (total_.ok == 0) return doubt(rules, "no operation succeeded", "check the client");
+    if (final_.is_cut_off())
+      return doubt(rules, "the final reads never ran out of messages", "check the client");
     const auto& failure = final_.failure();
     if (!failure) return doubt(rules, "the run ended early", "see the other reasons");
     const std::string& reason = operations_[failure->last].reason;
@@ -359,7 +350,8 @@ class HistoryJudge {
     } else if (writes_.ok == 0) {
       doubt(rules, "no write succeeded" + writes_.usual_error(),
             "add writes to the workload, or make the faults milder",
-            writes_.all > 0 || std::ranges::none_of(by_verb_, is_own));
+            writes_.all > 0 || has_messages(context_.key_type) ||
+                std::ranges::none_of(by_verb_, is_own));
     } else if (final_.reads().empty()) {
       doubt(rules, "the client does not read", "give it a 'get'");
     } else if (!has_found_a_value() && violations_.empty()) {
@@ -403,7 +395,8 @@ class HistoryJudge {
     std::string cause = "which no client wrote";
     if (!context_.settings.reads_first_contents)
       cause += "; if the store starts with it, set config.client.first_contents to \"read\"";
-    const std::vector<HistoryOperation> singles = with_single_writes(operations_);
+    const std::vector<HistoryOperation> singles =
+        with_single_writes(context_.settings, operations_);
     const HistoryOperation* failed = nullptr;
     for (const HistoryOperation& one : singles) {
       if (one.key != key || one.outcome != HistoryOperation::Outcome::failed || one.value.empty())
@@ -444,7 +437,7 @@ class HistoryJudge {
 
   // Then the client is the more likely culprit, unless a fault came before the first read.
   [[nodiscard]] bool reads_never_worked() const {
-    const auto reads = by_verb_.find("get");
+    const auto reads = by_verb_.find(read_verb_);
     const bool were_tried = reads != by_verb_.end() && reads->second.sent >= 5;
     return (were_tried || scenario_.faults.empty()) && !has_found_a_value();
   }
@@ -452,7 +445,7 @@ class HistoryJudge {
   void report_final_failure(const FinalPhase::Failure& failure) {
     const HistoryOperation& last = operations_[failure.last];
     if (failure.is_read && reads_never_worked()) {
-      return doubt({"recovery"}, "no 'get' ever returned a value",
+      return doubt({"recovery"}, fmt::format("no '{}' ever returned a value", read_verb_),
                    "check how the client reads the reply");
     }
     const bool others_answer = failure.is_read && context_.settings.reads_each_node &&
@@ -476,7 +469,8 @@ class HistoryJudge {
   const Scenario& scenario_ = context_.scenario;
   const std::vector<HistoryOperation>& operations_ = history_.operations;
   const FinalPhase& final_ = history_.endings.back();
-  const bool is_set_ = context_.key_type == KeyType::set;
+  const bool is_set_ = has_elements(context_.key_type);  // these checks ignore a list's order
+  const char* const read_verb_ = read_verb_of(context_.key_type);
   SuccessCount total_, writes_;  // without the final operations
   std::map<std::string, SuccessCount> by_verb_;
   bool has_acknowledged_write_ = false;
@@ -492,11 +486,16 @@ void judge_client_history(const ClientContext& context, const ClientHistory& his
   judge.list_own_rules();
   if (!judge.check_contact()) return;
   judge.check_evidence();
-  judge.check_final_reads();
-  judge.check_models(search_steps);
-  judge.check_recovery();
-  judge.check_values_of_reads();
-  judge.check_agreement();
+  if (has_messages(context.key_type)) {
+    judge.check_messages();
+    judge.check_recovery();
+  } else {
+    judge.check_final_reads();
+    judge.check_models(search_steps);
+    judge.check_recovery();
+    judge.check_values_of_reads();
+    judge.check_agreement();
+  }
   judge.check_contact_of_checks();
 }
 

@@ -10,22 +10,26 @@
 
 namespace lockstep::sim::programs {
 
-static judging::DataType data_type_of(const Workload& workload) {
-  return key_type_of(workload) == KeyType::set ? judging::DataType::set
-                                               : judging::DataType::registers;
+static judging::DataType data_type_of(const ClientSettings& client, const Workload& workload) {
+  const KeyType type = key_type_of(client, workload);
+  if (type == KeyType::transactional_list) return judging::DataType::lists;
+  return type == KeyType::set ? judging::DataType::set : judging::DataType::registers;
 }
 
 std::vector<std::string> applicable_models(const ClientSettings& client, const Workload& workload) {
+  const judging::DataType type = data_type_of(client, workload);
+  if (type == judging::DataType::lists) return judging::applicable_models(type, {"txn"});
   std::vector<std::string> verbs;
   for (const std::string& verb : verbs_of_workload(workload)) {
     if (is_standard_operation(verb)) verbs.push_back(verb);
     if (is_transaction(client, verb)) verbs.emplace_back("txn");
   }
-  return judging::applicable_models(data_type_of(workload), verbs);
+  return judging::applicable_models(type, verbs);
 }
 
 std::vector<std::string> models_of_servers(const ClientSettings& client, const Scenario& scenario) {
-  const judging::DataType type = data_type_of(scenario.workload);
+  if (has_messages(key_type_of(client, scenario.workload))) return {};
+  const judging::DataType type = data_type_of(client, scenario.workload);
   const std::vector<std::string> applicable = applicable_models(client, scenario.workload);
   std::vector<std::string> models = models_in(scenario.expect.consistency);
   for (const std::string& model : models) {
@@ -42,7 +46,7 @@ std::vector<std::string> models_of_servers(const ClientSettings& client, const S
 
 judging::JudgedHistory judged_history(const ClientContext& context, const ClientHistory& history) {
   const Scenario& scenario = context.scenario;
-  judging::JudgedHistory judged{.type = data_type_of(scenario.workload),
+  judging::JudgedHistory judged{.type = data_type_of(context.settings, scenario.workload),
                                 .models = models_of_servers(context.settings, scenario)};
   std::set<std::size_t> last_reads;
   for (const auto& [key, by_server] : history.endings.back().reads()) {
@@ -53,11 +57,16 @@ judging::JudgedHistory judged_history(const ClientContext& context, const Client
     HistoryOperation one = history.operations[place];
     if (place == history.first_final) judged.settled = one.invoked;
     if (is_transaction(context.settings, one.verb)) {
-      if (one.parts.empty()) add_steps(scenario, one);  // it is still under way
-      one.verb = "txn";
-      one.key = one.value = "";
+      if (one.parts.empty()) add_steps(context.settings, scenario, one);  // it is under way
     } else if (!is_standard_operation(one.verb)) {
       continue;
+    } else if (judged.type == judging::DataType::lists) {  // each is a transaction of one step
+      const bool writes = !one.is("get");
+      one.parts = {{writes, one.key, writes ? one.value : std::exchange(one.found, {})}};
+    }
+    if (!one.parts.empty()) {
+      one.verb = "txn";
+      one.key = one.value = "";
     }
     if (const auto asked = context.asked.find(one.id); asked != context.asked.end())
       one.server = asked->second;

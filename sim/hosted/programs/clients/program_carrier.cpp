@@ -6,6 +6,8 @@
 
 #include "core/text/to_text.hpp"
 #include "sim/hosted/programs/clients/carrier.hpp"
+#include "sim/hosted/programs/clients/message_verbs.hpp"
+#include "sim/hosted/programs/clients/transactions.hpp"
 
 namespace lockstep::sim::programs {
 namespace {
@@ -14,19 +16,30 @@ constexpr std::size_t longest_result_line = 64 << 20;
 // A failure that takes longer may be the program's own timeout, with the reply still to come.
 constexpr Duration prompt_failure = milliseconds(100);
 
+bool is_offset(const Json& value) {
+  return value.is_number_unsigned() && value.get<std::uint64_t>() < INT64_MAX;
+}
+bool is_polled_message(const Json& pair) {
+  return pair.is_array() && pair.size() == 2 && is_offset(pair[0]) && pair[1].is_string();
+}
+bool is_list_or_null(const Json& value) { return value.is_array() || value.is_null(); }
+
 class ProgramCarrier final : public Carrier {
  public:
   ProgramCarrier(ClientContext& context, NodeId self, ClientHost& host)
       : context_(context), self_(self), host_(host) {}
 
   void begin(const HistoryOperation& operation, ServerPort server) override {
-    constexpr const char* type_names[] = {"register", "list", "set"};
+    constexpr const char* type_names[] = {"register", "list", "set", "list", "queue", "log"};
     Json line = {{"id", operation.id}, {"op", operation.verb}, {"key", operation.key}};
-    if (!operation.is("get") && !operation.is("delete")) line["value"] = operation.value;
+    const bool reads = operation.is(read_verb_of(context_.key_type));
+    if (!reads && !operation.is("delete")) line["value"] = operation.value;
+    if (reads && operation.is(poll_verb)) line["offset"] = first_offset_of(operation).value();
     if (operation.is("cas"))
       line["expected"] = operation.expected ? Json(*operation.expected) : Json();
     for (const HistoryOperation::Part& part : operation.parts) {
-      line["steps"].push_back(Json{{"op", part.writes ? "put" : "get"}, {"key", part.key}});
+      const char* const verb = part.writes ? write_step_of(context_.settings) : "get";
+      line["steps"].push_back(Json{{"op", verb}, {"key", part.key}});
       if (part.writes) line["steps"].back()["value"] = part.value.value();
     }
     line["type"] = type_names[static_cast<std::size_t>(context_.key_type)];
@@ -121,19 +134,41 @@ class ProgramCarrier final : public Carrier {
     const std::string error = json["error"].is_null() ? "" : bare_text(json["error"]);
     const std::string reason = error.empty() ? "the client gave no reason" : error.substr(0, 200);
     if (json["result"] == "fail") return ClientResult::failed(reason);
-    if (json["result"] == "unknown") return ClientResult::unknown(reason);
+    if (json["result"] == "unknown") {
+      ClientResult result = ClientResult::unknown(reason);
+      result.value = std::move(json["value"]);  // a dequeue may know its message
+      return result;
+    }
     if (json["result"] != "ok") refuse(line, R"(needs "ok", "fail" or "unknown" in 'result')");
-    if (operation_->is("get") && !json.contains("value"))
-      refuse(line, "answers a get without 'value'; null means absent");
+    if (operation_->is(read_verb_of(context_.key_type)) && !json.contains("value"))
+      refuse(line, "answers a " + operation_->verb + " without 'value'; null means absent");
     if (operation_->is("cas") && !json["swapped"].is_boolean())
       refuse(line, "answers a cas without true or false in 'swapped'");
     const auto gets = std::ranges::count(operation_->parts, false, &HistoryOperation::Part::writes);
     if (gets > 0 && (!json["value"].is_array() || std::ssize(json["value"]) != gets))
-      refuse(line,
-             "needs a list in 'value', with a string or null for each get of the transaction");
+      refuse(line, "needs a list in 'value', with a value or null for each get of the transaction");
+    if (const char* const wanted = missing_in(json["value"]))
+      refuse(line, fmt::format("needs {} in 'value'", wanted));
     ClientResult result{.swapped = json["swapped"] == true};
     result.value = std::move(json["value"]);
     return result;
+  }
+
+  // What the value of a successful operation on a list or a log lacks; null if it is complete.
+  [[nodiscard]] const char* missing_in(const Json& value) const {
+    const auto is_list_of = [&](bool (*fits)(const Json&)) {
+      return is_list_or_null(value) && std::all_of(value.begin(), value.end(), fits);
+    };
+    if (context_.key_type == KeyType::transactional_list) {
+      if (operation_->is("get") && !is_list_or_null(value)) return "a list or null";
+      const bool reads = !std::ranges::all_of(operation_->parts, &HistoryOperation::Part::writes);
+      if (reads && !is_list_of(is_list_or_null)) return "a list or null for each get";
+    } else if (context_.key_type == KeyType::log) {
+      if (operation_->is(send_verb) && !is_offset(value)) return "an offset of 0 or more";
+      if (operation_->is(poll_verb) && !is_list_of(is_polled_message))
+        return "a list of [offset, string]";
+    }
+    return nullptr;
   }
 
   void note_violation(const std::string& line, Json& json, Instant now) {

@@ -153,4 +153,31 @@ ReadValueFindings check_read_values(
   return std::move(check.findings);
 }
 
+ReadValueFindings check_read_lists(std::span<const HistoryOperation> history) {
+  std::map<std::string_view, WritesByValue> appends;
+  for (const HistoryOperation& one : history) {
+    if (one.is("append")) appends[one.key].add(one.value, one);
+    for (const HistoryOperation::Part& part : one.parts) {
+      if (part.writes) appends[part.key].add(part.value.value(), one);
+    }
+  }
+  ReadValueFindings findings;
+  const auto check_list = [&](const HistoryOperation& read, const std::string& key,
+                              const std::optional<std::string>& list) {
+    for (const nlohmann::json& item : nlohmann::json::parse(list.value_or("[]"))) {
+      const auto& element = item.get_ref<const std::string&>();
+      if (!findings.unwritten && appends[key].sources(element, read).empty())
+        findings.unwritten = {&read, key, element};
+    }
+  };
+  for (const HistoryOperation& one : history) {
+    if (one.outcome != HistoryOperation::Outcome::ok) continue;
+    if (one.is("get")) check_list(one, one.key, one.found);
+    for (const HistoryOperation::Part& part : one.parts) {
+      if (!part.writes) check_list(one, part.key, part.value);
+    }
+  }
+  return findings;
+}
+
 }  // namespace lockstep::sim::programs

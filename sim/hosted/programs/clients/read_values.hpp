@@ -39,5 +39,7 @@ struct ReadValueFindings {
 [[nodiscard]] ReadValueFindings check_read_values(
     std::span<const HistoryOperation> history, bool is_set, const RepeatedElements& repeated,
     const std::function<bool(const HistoryOperation&)>& was_sent_once);
+// The same for transactions on lists. Their duplicates are left to the check of isolation.
+[[nodiscard]] ReadValueFindings check_read_lists(std::span<const HistoryOperation> history);
 
 }  // namespace lockstep::sim::programs

@@ -7,6 +7,8 @@
 
 #include "sim/hosted/programs/client.hpp"
 #include "sim/hosted/programs/clients/judged.hpp"
+#include "sim/hosted/programs/clients/log_check.hpp"
+#include "sim/hosted/programs/clients/message_verbs.hpp"
 #include "sim/hosted/programs/clients/transactions.hpp"
 #include "sim/scenario/parse_parts.hpp"
 
@@ -60,6 +62,10 @@ std::vector<NodeId> read_serving_nodes(Reader& client, std::uint32_t nodes) {
 
 void choose_default_mix(const ClientSettings& client, Workload& workload) {
   workload.mix.clear();
+  if (client.transacts_on_lists) {
+    workload.mix.emplace_back(transaction_verb, 1);
+    return;
+  }
   for (const char* verb : {"put", "add", "append", "cas"}) {
     if (workload.mix.empty() && client.offers(verb)) workload.mix.emplace_back(verb, 1);
   }
@@ -84,16 +90,58 @@ void require_valid_transactions(const ClientSettings& client, const Scenario& sc
   };
   if (!client.program)
     refuse("config.client", "'transact' needs a client program; replace 'http' with 'command'");
+  const char* const write = write_step_of(client);
   for (const std::string& verb : verbs_of_workload(scenario.workload)) {
-    if (is_standard_write(verb) && verb != "put")
-      refuse("workload", "'transact' goes only with 'get' and 'put'; remove " + in_quotes(verb));
-  }
-  for (const Operation& line : scenario.workload.script) {
-    if (line.verb == transaction_verb && !parse_steps(line.value)) {
-      refuse("workload.script",
-             in_quotes(line.value) + " is no transaction; write steps such as \"get x, put y 1\"");
+    if (is_standard_write(verb) && verb != write) {
+      refuse("workload", fmt::format("'transact' goes only with 'get' and '{}'; remove {}, or "
+                                     "change config.client.transactions",
+                                     write, in_quotes(verb)));
     }
   }
+  for (const Operation& line : scenario.workload.script) {
+    if (line.verb == transaction_verb && !parse_steps(client, line.value)) {
+      refuse("workload.script",
+             fmt::format("{} is no transaction; write steps such as \"get x, {} y 1\", or change "
+                         "config.client.transactions",
+                         in_quotes(line.value), write));
+    }
+  }
+}
+
+void require_valid_messages(const ClientSettings& client, const Scenario& scenario, KeyType type) {
+  const auto refuse = [&](const char* path, const std::string& message) {
+    throw ScenarioError(scenario.file, {}, path, message);
+  };
+  const std::string write = type == KeyType::queue ? enqueue_verb : send_verb;
+  const std::string read = read_verb_of(type), both = fmt::format("'{}' and '{}'", write, read);
+  if (!client.program)
+    refuse("config.client", both + " need a client program; replace 'http' with 'command'");
+  if (client.is_own(write) || client.is_own(read))
+    refuse("config.client.operations", both + " belong together; list both or neither");
+  if (client.reads_first_contents)
+    refuse("config.client.first_contents", "a queue or a log must start empty; leave the key out");
+  if (!scenario.expect.consistency.empty())
+    refuse("expect", "no consistency model applies to " + both + "; leave the model out");
+  for (const std::string& verb : verbs_of_workload(scenario.workload)) {
+    if (verb != write && verb != read && !client.is_own(verb))
+      refuse("workload", both + " go only with own operations; remove " + in_quotes(verb));
+  }
+  std::set<std::pair<std::string, std::string>> sent;
+  for (const Operation& line : scenario.workload.script) {
+    if (line.verb != write) continue;
+    if (line.value.empty()) refuse("workload.script", "a message is empty; write a value");
+    if (type == KeyType::log && !sent.emplace(line.key, line.value).second)
+      refuse("workload.script", in_quotes(line.value) + " is sent twice; send each message once");
+  }
+}
+
+void read_kind_of_transactions(Reader& client, ClientSettings& settings) {
+  settings.transacts_on_lists = client.choice("transactions", {"registers", "lists"}, 0) == 1;
+  const auto appends = client.take("appends_per_key");
+  if (!appends) return;
+  if (!settings.transacts_on_lists)
+    appends->fail_at_key("applies only to lists; set 'transactions' to \"lists\", or leave it out");
+  settings.appends_per_key = appends->integer(1, 1'000'000);
 }
 
 }  // namespace
@@ -112,15 +160,34 @@ bool is_standard_write(std::string_view verb) {
   return verb == "put" || verb == "cas" || verb == "delete" || verb == "append" || verb == "add";
 }
 
-KeyType key_type_of(const Workload& workload) {
-  const std::set<std::string> verbs = verbs_of_workload(workload);
+bool ClientSettings::is_own(std::string_view verb) const {
+  return std::ranges::count(operations, verb) > 0;
+}
+
+const char* read_verb_of(KeyType type) {
+  return type == KeyType::queue ? dequeue_verb : type == KeyType::log ? poll_verb : "get";
+}
+
+bool is_single_write(KeyType type, std::string_view verb) {
+  if (!has_messages(type)) return is_standard_write(verb);
+  return verb == (type == KeyType::queue ? enqueue_verb : send_verb);
+}
+
+KeyType key_type_of(const ClientSettings& client, const Workload& workload) {
+  std::set<std::string> verbs = verbs_of_workload(workload);
+  for (const std::string& own : client.operations) verbs.erase(own);
+  if (verbs.contains(enqueue_verb) || verbs.contains(dequeue_verb)) return KeyType::queue;
+  if (verbs.contains(send_verb) || verbs.contains(poll_verb)) return KeyType::log;
+  if (verbs.contains(transaction_verb) && client.transacts_on_lists)
+    return KeyType::transactional_list;
   if (verbs.contains("add")) return KeyType::set;
   const bool is_list = verbs.contains("append") && !verbs.contains("put") && !verbs.contains("cas");
   return is_list ? KeyType::list : KeyType::plain;
 }
 
 std::vector<std::string> client_operations() {
-  return {"put", "get", "cas", "delete", "append", "add", transaction_verb};
+  return {"put",        "get",        "cas",     "delete", "append", "add", transaction_verb,
+          enqueue_verb, dequeue_verb, send_verb, poll_verb};
 }
 
 std::vector<std::string> rules_of_every_workload() {
@@ -130,13 +197,14 @@ std::vector<std::string> rules_of_every_workload() {
 std::vector<std::string> client_rules() {
   std::vector<std::string> rules = rules_of_every_workload();
   rules.insert(rules.end(), {duplicate_rule, convergence_rule});
+  for (const std::string& rule : rules_of_logs()) rules.push_back(rule);
   return rules;
 }
 
 std::shared_ptr<const ClientSettings> read_client_settings(Reader& client, std::uint32_t nodes) {
   auto settings = std::make_shared<ClientSettings>();
   std::vector<std::string> reserved = client_operations();
-  std::erase(reserved, transaction_verb);  // an operation of the client takes precedence
+  std::erase_if(reserved, [](const std::string& verb) { return !is_standard_operation(verb); });
   reserved.insert(reserved.end(), {"at", "client", "post", "headers", "setup", "cas_absent"});
   settings->operations = read_own_names(client, "operations", reserved);
   const bool has_program = client.has("command") || client.has("commands");
@@ -146,6 +214,7 @@ std::shared_ptr<const ClientSettings> read_client_settings(Reader& client, std::
     settings->program = read_program(client, nodes);
     settings->rules = read_own_names(client, "rules", rules_of_every_workload());
     read_exercising_operations(client, *settings);
+    read_kind_of_transactions(client, *settings);
     settings->is_careful = client.choice("restart", {"unknown", "timeout"}, 0) == 1;
   } else if (http) {
     settings->http = read_http_templates(http->object(), settings->operations);
@@ -182,6 +251,8 @@ void fit_workload(const ClientSettings& client, Scenario& scenario) {
   if (!written.contains("mix") && !written.contains("preset"))
     choose_default_mix(client, scenario.workload);
   const std::set<std::string> verbs = verbs_of_workload(scenario.workload);
+  if (const KeyType type = key_type_of(client, scenario.workload); has_messages(type))
+    require_valid_messages(client, scenario, type);
   for (const std::string& verb : verbs) {
     if (is_transaction(client, verb)) require_valid_transactions(client, scenario);
     if (!client.offers(verb)) {

@@ -1,4 +1,5 @@
-// The operation `transact`. Its value lists its steps, as in "get k1, put k2 a".
+// The operation `transact`. Its value lists its steps, as in "get k1, put k2 a", or on lists
+// "get k1, append k2 a".
 #pragma once
 
 #include <optional>
@@ -15,14 +16,19 @@ inline constexpr const char* transaction_verb = "transact";
 // False if the client has an operation of its own with that name.
 [[nodiscard]] bool is_transaction(const ClientSettings& client, std::string_view verb);
 
+// "put" or "append".
+[[nodiscard]] const char* write_step_of(const ClientSettings& client);
+
 // Nothing if the text is malformed.
-[[nodiscard]] std::optional<std::vector<HistoryOperation::Part>> parse_steps(std::string_view text);
+[[nodiscard]] std::optional<std::vector<HistoryOperation::Part>> parse_steps(
+    const ClientSettings& client, std::string_view text);
 
 // Fills in `parts`. The value of a generated transaction is first replaced with one to four steps.
-void add_steps(const Scenario& scenario, HistoryOperation& transaction);
+void add_steps(const ClientSettings& client, const Scenario& scenario,
+               HistoryOperation& transaction);
 
-// Replaces each transaction with a put of its last value for each key.
+// Replaces each transaction with a put of its last value for each key, or with its appends.
 [[nodiscard]] std::vector<HistoryOperation> with_single_writes(
-    const std::vector<HistoryOperation>& history);
+    const ClientSettings& client, const std::vector<HistoryOperation>& history);
 
 }  // namespace lockstep::sim::programs

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/hosted/programs/disk/calls.hpp"
+#include "sim/hosted/programs/disk/captured_file.hpp"
 #include "sim/hosted/programs/disk/scratch.hpp"
 
 namespace lockstep::sim::programs {
@@ -15,7 +16,7 @@ class FolderDisk final : public ProgramDisk {
 #ifdef __x86_64__
   std::vector<long> calls() const override { return FileCalls::numbers(); }
   bool handle(supervisor::Call& call) override {
-    const bool is_handled = calls_.handle(call);
+    const bool is_handled = captured_.handle(call) || calls_.handle(call);
     if (std::exchange(state_.ends_step, false)) end_step();
     return is_handled;
   }
@@ -79,6 +80,7 @@ class FolderDisk final : public ProgramDisk {
   SyncQueue syncs_{state_.settings, tree_, state_.events};
 #ifdef __x86_64__
   FileCalls calls_{state_, syncs_};
+  CapturedFile captured_{state_.settings};
 #endif
 };
 
