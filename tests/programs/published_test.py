@@ -59,6 +59,11 @@ CASES = [
     Case("fastapi", PASSES, "1..6"),
     Case("postgresql", PASSES, "1..6"),
     Case("postgresql", LOST, "1..20", ("config.env.PGOPTIONS=--synchronous_commit=off",)),
+    Case("postgresql_isolation", ("isolation",), "1..40", most_faults=8),  # shrinking may reach its time limit
+    Case("postgresql_isolation", PASSES, "1..4", ('config.packages=["postgresql-15"]',)),
+    Case("beanstalkd", ("log line", "lost write", "unwritten value"), "1..200", most_faults=8),
+    Case("beanstalkd", PASSES, "1..30",
+         ('fuzz.faults=["partition","lose","delay","pause","clock","slow_disk","stall_disk","full_disk"]',)),
     Case("lockstepd", PASSES, "1..20"),
     Case("lockstepd_services", PASSES, "1..20"),
 ]
