@@ -16,6 +16,7 @@
 #include "sim/hosted/programs/clients/message_checks.hpp"
 #include "sim/hosted/programs/clients/own_rules.hpp"
 #include "sim/hosted/programs/clients/read_values.hpp"
+#include "sim/hosted/programs/clients/read_violation.hpp"
 #include "sim/hosted/programs/clients/result.hpp"
 #include "sim/hosted/programs/clients/success_count.hpp"
 #include "sim/hosted/programs/clients/transactions.hpp"
@@ -151,7 +152,7 @@ class HistoryJudge {
     if (found.could_find_duplicate) outcome_.checks.judged(duplicate_rule);
     if (found.duplicate) {
       const HistoryOperation& read = *found.duplicate->read;
-      violations_.push_back(violation_at(read, duplicate_rule,
+      violations_.push_back(violation_at(context_, read, duplicate_rule,
                                          duplicate_text(*found.duplicate, "was sent only once"),
                                          found.duplicate->write));
     } else if (found.excused_duplicate && !is_ignored(scenario_, duplicate_rule)) {
@@ -382,14 +383,6 @@ class HistoryJudge {
                        named(*duplicate.write), predicate);
   }
 
-  [[nodiscard]] Violation violation_at(const HistoryOperation& read, std::string rule,
-                                       std::string text, const HistoryOperation* write) const {
-    Violation violation{std::move(rule), std::move(text), node_of(read), read.returned};
-    if (write != nullptr) violation.operations.push_back(named_operation(*write));
-    violation.operations.push_back(named_operation(read));
-    return violation;
-  }
-
   [[nodiscard]] Violation unwritten_violation(const HistoryOperation& read, const std::string& key,
                                               const std::string& value) const {
     std::string cause = "which no client wrote";
@@ -408,7 +401,7 @@ class HistoryJudge {
       cause =
           fmt::format("although {} was reported as failed ({})", named(*failed), failed->reason);
     return violation_at(
-        read, "unwritten value",
+        context_, read, "unwritten value",
         fmt::format("{} found {}, {}", read_text(read, key), in_quotes(value), cause), failed);
   }
 
@@ -429,7 +422,7 @@ class HistoryJudge {
     // The writes of the first contents and of earlier rounds' endings can be lost too.
     const auto acknowledged = std::max<std::uint64_t>(writes_.ok, lost.size());
     violations_.push_back(
-        violation_at(read, "lost write",
+        violation_at(context_, read, "lost write",
                      fmt::format("{}, but {} {}; {} of {} acknowledged writes lost", origin,
                                  read_text(read), found, lost.size(), acknowledged),
                      is_first_contents(write) ? nullptr : &write));

@@ -9,6 +9,7 @@
 #include "sim/hosted/programs/clients/log_check.hpp"
 #include "sim/hosted/programs/clients/message_verbs.hpp"
 #include "sim/hosted/programs/clients/queue_check.hpp"
+#include "sim/hosted/programs/clients/read_violation.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 
 namespace lockstep::sim::programs {
@@ -95,15 +96,19 @@ class MessageJudge {
   }
 
   void report_unwritten(const HistoryOperation& dequeue) {
-    std::string cause = "that no client had enqueued there";
+    const HistoryOperation* failed = nullptr;
     for (const HistoryOperation& one : history_.operations) {
       if (one.is(enqueue_verb) && one.key == dequeue.key && one.value == dequeue.found &&
           one.outcome == HistoryOperation::Outcome::failed)
-        cause = fmt::format("although {} was reported as failed ({})", named(one), one.reason);
+        failed = &one;
     }
-    violations_.push_back({"unwritten value",
-                           fmt::format("{} returned a message {}", delivery_text(dequeue), cause),
-                           node_of(dequeue), dequeue.returned});
+    const std::string cause = failed == nullptr
+                                  ? "that no client had enqueued there"
+                                  : fmt::format("although {} was reported as failed ({})",
+                                                named(*failed), failed->reason);
+    violations_.push_back(violation_at(
+        context_, dequeue, "unwritten value",
+        fmt::format("{} returned a message {}", delivery_text(dequeue), cause), failed));
   }
 
   void report_loss(const std::string& key, const QueueFindings::Missing& missing,
@@ -114,17 +119,17 @@ class MessageJudge {
       last = std::max(last, place);
     const HistoryOperation& dequeue = history_.operations[last];
     const std::size_t blind = missing.blind_dequeues + missing.blind_final_dequeues;
-    violations_.push_back(
-        {"lost write",
-         fmt::format("{} {} through {} was acknowledged at {}, but the final dequeue #{} found the "
-                     "queue empty, and none had returned it; {} of {} acknowledged messages "
-                     "missing{}",
-                     named(enqueue), in_quotes(enqueue.value), display_name(node_of(enqueue)),
-                     to_text(enqueue.returned), dequeue.id, missing.enqueues.size(), acknowledged,
-                     blind == 0
-                         ? ""
-                         : fmt::format(", of which dequeues of unknown outcome explain {}", blind)),
-         node_of(dequeue), dequeue.returned});
+    violations_.push_back(violation_at(
+        context_, dequeue, "lost write",
+        fmt::format("{} {} through {} was acknowledged at {}, but the final dequeue #{} found the "
+                    "queue empty, and none had returned it; {} of {} acknowledged messages "
+                    "missing{}",
+                    named(enqueue), in_quotes(enqueue.value), display_name(node_of(enqueue)),
+                    to_text(enqueue.returned), dequeue.id, missing.enqueues.size(), acknowledged,
+                    blind == 0
+                        ? ""
+                        : fmt::format(", of which dequeues of unknown outcome explain {}", blind)),
+        &enqueue));
   }
 
   const ClientContext& context_;
