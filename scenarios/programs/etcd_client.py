@@ -33,10 +33,11 @@ def body_of(stream: BinaryIO) -> Iterator[bytes]:
 def replies(op: Any, path: str, timeout: float | None, **fields: Any) -> Iterator[Any]:
     """Sends a request on a new connection, so that no late reply can be taken for this one. Encodes bytes."""
     body = json.dumps(fields, default=lambda data: binascii.b2a_base64(data, newline=False).decode())
+    token = f"Authorization: {op['token']}\r\n" if op.get("token") else ""
     with socket.socket() as server:
         server.settimeout(timeout)
         server.connect((op["host"], op["port"]))
-        server.sendall(f"POST /v3/{path} HTTP/1.1\r\nHost: etcd\r\nConnection: close\r\n"
+        server.sendall(f"POST /v3/{path} HTTP/1.1\r\nHost: etcd\r\nConnection: close\r\n{token}"
                        f"Content-Length: {len(body)}\r\n\r\n{body}".encode())
         text = b""
         for part in body_of(server.makefile("rb")):
@@ -146,4 +147,5 @@ def main() -> None:
             tell(id=op["id"], result="unknown", error=str(error))
 
 
-main()
+if __name__ == "__main__":
+    main()

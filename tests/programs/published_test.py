@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""published_test.py PROGRAM [EXAMPLE…]: campaigns find the failures of results/program_bugs.md, and the controls pass.
+"""published_test.py PROGRAM [EXAMPLE…]: the examples' failures are found and shrunk, and their controls pass.
 
 The servers are fetched into $LOCKSTEP_PACKAGES, or else into a folder beside PROGRAM.
 """
@@ -41,6 +41,11 @@ CASES = [
     Case("etcd_compaction", ("revision goes back",), "1..100"),
     Case("etcd_watch", ("watch goes back",), "1..100"),
     Case("etcd_lock", ("two lock holders",), "1..100"),
+    Case("etcd_api", ("progress before start", "progress overtakes event", "watch misses deletion",
+                      "watch misses write", "watch starts early"), "1..10"),
+    Case("etcd_transactions", ("refused write appears", "revision goes back"), "1..20"),
+    Case("etcd_auth", PASSES, "1..5", ('config.packages=["etcd-server"]',)),
+    Case("tarantool", ("server crashed",), "1..100"),
     Case("redis_everysec", LOST, "1..100"),
     Case("redis_always", PASSES, "1..30"),
     Case("redis_sentinel", ("lost write",), "1..100"),
