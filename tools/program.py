@@ -22,6 +22,7 @@ import re
 import signal
 import sys
 from pathlib import Path
+from typing import Any
 
 from steps import COMMAND, ROOT, Failed, Parser, findings_in, lockstep
 from unpack import unpack
@@ -46,12 +47,16 @@ def scenario_file(name: str) -> str:
     return os.path.relpath(example) if example.is_relative_to(Path.cwd()) else str(example)
 
 
+def packages_of(scenario: Any) -> list[str]:
+    configs = [part.get("config", {}) for part in (scenario, *scenario.get("servers", {}).values())]
+    return list(dict.fromkeys(package for config in configs for package in config.get("packages", [])))
+
+
 def fetch(file: str, settings: list[str]) -> None:
     scenario = json.loads(lockstep("show", file, *settings))
     if scenario["protocol"] != "programs":
         raise Failed(f'{file}: the protocol is not "programs"; use {COMMAND} fuzz --from {file}', 64)
-    configs = [part.get("config", {}) for part in (scenario, *scenario.get("servers", {}).values())]
-    for package in dict.fromkeys(package for config in configs for package in config.get("packages", [])):
+    for package in packages_of(scenario):
         print(f"{package} is in {unpack(package)}")
 
 

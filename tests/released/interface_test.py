@@ -99,8 +99,8 @@ class Interface:
         if program == "lockstep":
             if words in (["plot"], ["reproduce"], ["saturate"], ["evaluate"]):
                 call = [sys.executable, "-B", "-m", "plots", *words]
-            elif words[:1] in (["library"], ["mutants"]):
-                script = "mutants_examples" if words == ["mutants", "examples"] else words[0]
+            elif words[:1] in (["library"], ["mutants"]) or words == ["program", "score"]:
+                script = "_".join(words) if words in (["mutants", "examples"], ["program", "score"]) else words[0]
                 call = [sys.executable, "-B", ROOT / f"tools/{script}.py"]
             elif words == ["cluster"]:
                 call = [sys.executable, "-B", ROOT / "tools/cluster_command.py"]
