@@ -8,8 +8,9 @@ jobs:
     timeout-minutes: 90
     container:
       image: debian:12
-      # Tests expect orphaned processes to be reaped. The supervisor needs pidfd_getfd, which Docker refuses by default.
-      options: --init --cap-add SYS_PTRACE
+      # Tests expect orphaned processes to be reaped. The supervisor needs pidfd_getfd, and personality() to fix
+      # memory addresses. Docker refuses both by default.
+      options: --init --cap-add SYS_PTRACE --security-opt seccomp=unconfined
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v5

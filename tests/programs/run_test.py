@@ -150,6 +150,8 @@ def exits(cases):
     cases.run("a missing package", scenario(config={"packages": ["absent"]}), 65, "absent is not unpacked",
               env={"LOCKSTEP_PACKAGES": str(cases.folder)})
     cases.run("a host without ptrace", scenario(), 65, "cannot supervise programs", preexec_fn=lambda: forbid("ptrace"))
+    cases.run("a host with random addresses", scenario(), 2, "seccomp=unconfined",
+              flags=("--fabric", "loop", "--strict"), preexec_fn=lambda: forbid("personality"))
 
 
 def exercised_rules(cases):

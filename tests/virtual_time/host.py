@@ -15,8 +15,8 @@ import subprocess
 import sys
 
 SKIPPED = 77
-CALLS = {"shmget": 29, "ptrace": 101, "pidfd_open": 434, "pidfd_getfd": 438}
-PTRACE_SEIZE = 0x4206
+CALLS = {"shmget": 29, "ptrace": 101, "personality": 135, "pidfd_open": 434, "pidfd_getfd": 438}
+PTRACE_SEIZE, ADDR_NO_RANDOMIZE = 0x4206, 0x40000
 
 
 class Forbidden(Exception):
@@ -30,7 +30,7 @@ def system_call(name: str, *arguments: int) -> int:
     error = ctypes.get_errno()
     if error in (errno.EPERM, errno.EACCES, errno.ENOSYS):
         raise Forbidden(f"this host forbids {name} ({os.strerror(error)}); Lockstep's supervisor needs Linux 5.6, "
-                        "and in Docker --cap-add SYS_PTRACE")
+                        "and in Docker --cap-add SYS_PTRACE --security-opt seccomp=unconfined")
     raise OSError(error, f"{name}: {os.strerror(error)}")
 
 
@@ -43,6 +43,7 @@ def obstacle() -> str:
             system_call("ptrace", PTRACE_SEIZE, child.pid, 0, 0)
             with open(system_call("pidfd_open", child.pid, 0), "rb", buffering=0) as handle:
                 os.close(system_call("pidfd_getfd", handle.fileno(), 0, 0))
+            system_call("personality", system_call("personality", ADDR_NO_RANDOMIZE))
         except Forbidden as reason:
             return str(reason)
         finally:

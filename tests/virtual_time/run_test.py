@@ -79,7 +79,7 @@ class Fallback(Outcomes, unittest.TestCase):
     forbidden = ("ptrace",)
 
     def test_each_forbidden_call_is_noticed(self):
-        for call in ("ptrace", "pidfd_open", "pidfd_getfd"):
+        for call in ("ptrace", "pidfd_open", "pidfd_getfd", "personality"):
             self.forbidden = (call,)
             self.expect(CLOSE, 0, "3 checks")
             self.assertRegex(self.call([HERE / "host.py"], CLOSE, 77), r"\Askipped: .*supervisor needs.*\n\Z")
@@ -93,7 +93,8 @@ class Probe(unittest.TestCase):
             json.dump({"format": 1, "title": "t", "protocol": "programs", "nodes": 1,
                        "config": {"command": server, "ports": 80}}, file)
             file.flush()
-            done = subprocess.run([PROGRAM, "run", file.name, "--fabric", "loop", "--no-write"], capture_output=True)
+            done = subprocess.run([PROGRAM, "run", file.name, "--fabric", "loop", "--no-write", "--strict"],
+                                  capture_output=True)
         self.assertEqual(done.returncode != 0, bool(obstacle()), done)
 
 

@@ -271,7 +271,7 @@ void Testbed::amend(Outcome& outcome) const {
   }
   if (!supervisor::can_fix_addresses())
     outcome.checks.skipped("repeatability", "this host enforces random memory addresses",
-                           "allow the call personality()");
+                           "allow personality(); in Docker, use --security-opt seccomp=unconfined");
   if (is_cut_short_) {
     outcome.checks.skipped("later rounds", "the final reads did not succeed within a break",
                            "make config.breaks longer");
