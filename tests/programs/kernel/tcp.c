@@ -173,6 +173,14 @@ static void back_pressure(void) {
   wait(NULL);
 }
 
+static void closed_window(void) {
+  new_pair();
+  set(a, IPPROTO_TCP, TCP_USER_TIMEOUT, 300);
+  while (send(a, bytes, sizeof bytes, MSG_DONTWAIT) > 0) continue;
+  poll(&(struct pollfd){a, POLLIN, 0}, 1, 30000);
+  SHOW(get(a, SOL_SOCKET, SO_ERROR) == ETIMEDOUT);
+}
+
 static void inheritance(void) {
   new_pair();
   const int copy = dup(a);
@@ -196,5 +204,6 @@ int main(void) {
   edges();
   closing();
   back_pressure();
+  closed_window();
   inheritance();
 }

@@ -107,7 +107,8 @@ void TcpStream::take_acknowledgement(Instant now, const Packet& packet) {
     if (abandoned_until_) abandoned_until_ = now + fin_timeout;
   }
   if (acknowledged_ == sent_) {
-    waiting_since_ = now;  // a peer with a closed window is alive
+    // A peer with a closed window is alive, but TCP_USER_TIMEOUT limits that wait too.
+    if (options_->user_timeout == Duration()) waiting_since_ = now;
   } else if (packet.gap && packet.acknowledged == acknowledged_ &&
              now - repeated_at_ > round_trip_) {
     keep_earlier(retry_at_, now + round_trip_);  // the segment may only have been overtaken
@@ -146,9 +147,9 @@ void TcpStream::emit(Instant now, std::vector<OutgoingPacket>& out) {
     while (sent_ < until)
       sent_ = send_segment(now, sent_, std::min(until, sent_ + large_segment), out);
     if (!retry_at_ && acknowledged_ < written_ + (finishing_ ? 1 : 0)) {
-      waiting_since_ = now;
       retries_ = 0;
       retry_at_ = now + retry_delay();
+      waiting_since_ = sent_ == acknowledged_ ? *retry_at_ : now;  // from the first probe
     }
     const bool is_done = acknowledged_ > written_ && peer_has_finished();
     const bool window_opened = limit() - header_.limit >= options_->receive_buffer / 2;

@@ -170,6 +170,29 @@ TEST_CASE("simulated TCP outlasts a cut, and times out in the end") {
   CHECK(net.read_client(near) == -ETIMEDOUT);
 }
 
+TEST_CASE("a closed window ends a connection only with a user timeout, counted anew if it opens") {
+  TwoHosts net;
+  const SocketId patient = net.dial(), limited = net.dial();
+  REQUIRE(net.server().accept(net.listener));
+  const SocketId far = net.server().accept(net.listener).value();
+  net.client().options(limited).user_timeout = seconds(2);
+  const auto fill = [&](SocketId id) {
+    while (net.client().send(id, std::string(100'000, 'x')) > 0) net.run(milliseconds(5));
+  };
+  fill(patient);
+  fill(limited);
+  net.run(milliseconds(1500));
+  REQUIRE(net.server().receive(far, net.ignored) > 0);
+  net.run(milliseconds(5));
+  fill(limited);
+  net.run(milliseconds(1500));
+  CHECK(net.read_client(limited) == -EAGAIN);
+  net.run(seconds(1));
+  CHECK(net.read_client(limited) == -ETIMEDOUT);
+  net.run(seconds(2000));
+  CHECK(net.read_client(patient) == -EAGAIN);
+}
+
 TEST_CASE("a power failure is silent until a packet or keep-alive finds it") {
   TwoHosts net;
   const SocketId idle = net.dial(), writer = net.dial(), prober = net.dial();
