@@ -9,6 +9,7 @@ import os
 import pathlib
 import re
 import signal
+import subprocess
 import sys
 import tempfile
 import time
@@ -70,6 +71,43 @@ def faults(disk):
                                    "full ENOSPC ENOSPC ENOSPC 0 0", "healed 0 10"], "syncs take time, and faults act")
 
 
+def rewrites(disk):
+    def after(script, *faults):
+        command = ["sh", "-c", f'echo "= found $(cat old)"; rm first || exec sleep 99; {script}; exec sleep 99']
+        return disk.run([script], [*faults, {**CRASH, "at": "12 s"}], duration="13 s", command=command,
+                        files={"old": "old", "first": ""})[-1]
+
+    still_open = "exec 3> old; echo new >&3"
+    disk.checks.equal(after("echo new > old"), "found new", "a rewritten file is written back when it is closed")
+    disk.checks.equal(after(still_open), "found ", "closing a copy of its descriptor is not enough")
+    disk.checks.equal(after(still_open, {"at": "1 s", "kill": "n1", "for": "100 ms"}), "found new", "a kill closes it")
+
+
+def asynchronous_writes(disk):
+    writer = disk.folder / "async_writer"
+    subprocess.run(["cc", "-w", HERE / "async_writer.c", "-o", writer], check=True)
+
+    def lines(*faults):
+        files = dict.fromkeys(("plain", "o_dsync", "rwf_dsync", "first"), "O")
+        return disk.run(["asynchronous writes"], list(faults), command=[str(writer)], files=files)[1:]
+
+    def completions(result, time):
+        return ["submitted 3 after 0", "plain 1 after 0", f"o_dsync {result} after {time}", f"rwf_dsync 1 after {time}"]
+
+    def during_writes(**fault):
+        return {"at": "900 ms", "for": "612 ms", **fault}
+
+    crash = {**CRASH, "at": "2 s"}
+    disk.checks.equal(lines(crash), [*completions(1, 10), "found O N N"], "a request completes when it is durable")
+    disk.checks.equal(lines({**CRASH, "at": "1015 ms"}), [*completions(1, 10)[:2], "found O O O"], "and not before")
+    disk.checks.equal(lines(during_writes(stall_disk="n1")), completions(1, 510), "a stall delays only the events")
+    disk.checks.equal(lines(during_writes(fail_sync="n1"), crash)[:5], [*completions(-5, 10), "found O O N"],
+                      "a failed sync is reported in its event")
+    for point, found in enumerate(("O O O", "N O O", "N N O"), 1):
+        kill = {"when": f"n1 reaches crash point {point}", "from": "500 ms", "kill": "n1", "for": "100 ms"}
+        disk.checks.equal(lines(kill), [f"found {found}"], f"request {point} of one call has a crash point")
+
+
 def places(disk):
     name, outside, scratch = disk.folder.name + "-private", disk.folder / "outside", disk.folder / "scratch"
     scratch.mkdir()
@@ -102,7 +140,7 @@ def eventually(condition):
 def main():
     with tempfile.TemporaryDirectory() as folder:
         disk = Disk(program_from_arguments(__doc__), pathlib.Path(folder).resolve())
-        for group in (power_failures, faults, places):
+        for group in (power_failures, faults, rewrites, asynchronous_writes, places):
             group(disk)
         return disk.checks.finish()
 

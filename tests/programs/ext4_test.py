@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Mounts a small image of ext4, and runs the unit test that compares it with the disk of unmodified servers.
+"""Mounts a small image of ext4, and runs the unit tests that compare it with the disk of unmodified servers.
 
 ext4_test.py UNIT_TESTS
 """
@@ -27,7 +27,7 @@ def main():
             print("skipped: this needs mkfs.ext4, loop devices and the right to mount")
             return SKIPPED
         return in_own_mount_table(MOUNT + ' && "$0" --no-skip -tc="$1"', os.path.abspath(sys.argv[1]),
-                                  "the model can leave every state that ext4 leaves")
+                                  "the model can leave every state that ext4 leaves,ext4 keeps of a replaced file*")
 
 
 if __name__ == "__main__":

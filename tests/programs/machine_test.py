@@ -89,16 +89,18 @@ class Cases:
         self.checks.equal(lines, ["wrapper", "second", "daemon"], "daemons and further commands run", answer)
         answer, _ = self.run(commands=[["sleep", "100"], ["false"]])
         self.checks.that("exited with code 1 (false)" in answer.out + answer.err, "the failed command is named", answer)
+        answer, lines = self.run(command=["sh", "-c", "sleep 1 & echo /proc/*; echo /proc/$$ /proc/$! /proc/self"])
+        self.checks.that(len(lines) == 2 and lines[0] == lines[1], "/proc lists only the machine's processes", lines)
 
     def honesty(self):
         answer, lines = self.run(command=python("""
             import ctypes
-            io_setup = 206
-            print(ctypes.CDLL(None).syscall(io_setup, 1, ctypes.byref(ctypes.c_long())))
-            os.listdir("/proc")
+            userfaultfd = 323
+            print(ctypes.CDLL(None).syscall(userfaultfd, 0))
+            os.listdir("/sys")
         """))
         self.checks.equal(lines, ["-1"], "an unsupported call fails", answer)
-        for text in ("calls io_setup", "opens a folder of /proc"):
+        for text in ("calls userfaultfd", "opens /sys"):
             self.checks.that(text in answer.out, f"the verdict says '{text}'", answer.out)
         for body, is_reported in (("pass", False), ("count += 1", True)):
             answer, lines = self.run(command=python(f"""

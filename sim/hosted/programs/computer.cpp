@@ -190,6 +190,7 @@ void Computer::stop() {
   if (!process_) return;
   process_.reset();
   relay_->program_ended();
+  disk_->notice_closes(clock_);
   finish_log();
 }
 

@@ -213,6 +213,9 @@ const std::map<long, Handler>& server_handlers() {
     CallTable table;
     InventedMachine::add_machine_calls(table);
     InventedMachine::add_unsupported_calls(table);
+    table.add({SYS_getdents64}, [](Supervisor& self, Thread& thread) {
+      self.jobs().machine_files.list_processes(thread);
+    });
     table.add({SYS_connect}, [](Supervisor& self, Thread& thread) {
       self.jobs().waits.finish_or_wait(thread, self.jobs().execution.attempt(thread));
     });

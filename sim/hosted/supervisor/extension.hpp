@@ -28,6 +28,7 @@ class Extension {
 
   // The numbers of the system calls that handle() wants to see. Of mmap(), it sees only shared
   // mappings of files. It may only observe one without PROT_WRITE, and must return false for it.
+  // Of fcntl(), it sees F_SETFL and the few other commands that the supervisor intercepts.
   [[nodiscard]] virtual std::vector<long> calls() const = 0;
   // Returns true after it has ended the call in one of the ways that Call offers. Returns false,
   // without any attempt, to leave the call to the next in line: the network, the disk, the
@@ -39,9 +40,13 @@ class Extension {
   // Runs in each command's new process, before the working directory is set and the program starts.
   virtual void prepare_process() {}
   // The contents of a file below /proc/net, such as "tcp", if this extension provides it.
-  [[nodiscard]] virtual std::optional<std::string> table(std::string_view /*name*/) const {
+  // The disk, if there is one, numbers the sockets.
+  [[nodiscard]] virtual std::optional<std::string> table(std::string_view /*name*/,
+                                                         Extension* /*disk*/) const {
     return {};
   }
+  // The inode that programs see for a socket or a pipe.
+  [[nodiscard]] virtual ino_t seen_inode(dev_t /*device*/, ino_t real) { return real; }
 
   // Says that a blocked call may now complete. Between steps, the owner must then run a step.
   void wake() { woken_ = true; }

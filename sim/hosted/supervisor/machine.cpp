@@ -29,7 +29,6 @@ struct UnsupportedCall {
 
 // Each of these would change the host, or would escape from virtual time or from the disk model.
 constexpr UnsupportedCall unsupported_calls[] = {
-    {SYS_io_setup, "io_setup", ENOSYS},
     {SYS_io_uring_setup, "io_uring_setup", ENOSYS},
     {SYS_mq_open, "mq_open", ENOSYS},
     {SYS_userfaultfd, "userfaultfd", ENOSYS},

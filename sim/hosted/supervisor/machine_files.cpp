@@ -76,6 +76,7 @@ constexpr std::pair<const char*, const char*> fixed_machine_files[] = {
     {"/proc/net/if_inet6", "00000000000000000000000000000001 01 80 10 80       lo\n"},
     {"/proc/sys/fs/file-max", "1048576\n"},
     {"/proc/sys/fs/nr_open", "1048576\n"},
+    {"/proc/sys/kernel/core_pattern", "core\n"},
     {"/proc/sys/kernel/ngroups_max", "65536\n"},
     {"/proc/sys/net/core/somaxconn", "4096\n"},
     {"/proc/sys/net/ipv4/ip_local_port_range", "32768\t60999\n"},
@@ -101,15 +102,20 @@ bool MachineFiles::redirect_path(Thread& thread) {
   const long number = thread.call.call();
   const int index = path_argument(number);
   if (index < 0 || thread.argument(index) == 0) return false;
-  const std::string given = thread.read_text(thread.argument(index));
-  if (!given.starts_with('/')) return false;
+  std::string given = thread.read_text(thread.argument(index));
+  if (!given.starts_with('/')) {
+    const bool has_folder = index == 1 && !given.empty();
+    const std::string folder = has_folder ? proc_folder(thread, thread.int_argument(0)) : "";
+    if (folder.empty()) return false;
+    given = folder + '/' + given;
+  }
   std::vector<std::string> parts = path_parts(given);
   if (parts.empty() || !is_among(parts[0], {"proc", "sys", "etc"})) return false;
 
   // In /proc/ID/task/ID/NAME, find the owner and make the ids real.
   const Thread* owner = nullptr;
   std::size_t name = 1;
-  bool translated = false;
+  bool translated = false, has_ended = false;
   for (; parts[0] == "proc" && name < parts.size() && name <= 3; name += 2) {
     if (name == 3 && parts[2] != "task") break;
     const pid_t seen = std::atoi(parts[name].c_str());
@@ -117,6 +123,7 @@ bool MachineFiles::redirect_path(Thread& thread) {
         is_among(parts[name], {"self", "thread-self"}) ? thread.id : jobs_.ids.real_id(seen);
     const auto found = std::find_if(jobs_.threads.begin(), jobs_.threads.end(),
                                     [&](const Thread& one) { return one.id == id; });
+    has_ended = found == jobs_.threads.end() && id != seen;
     if (found == jobs_.threads.end()) break;
     owner = &*found;
     if (seen == 0 || seen == id) continue;
@@ -143,24 +150,43 @@ bool MachineFiles::redirect_path(Thread& thread) {
       open_invented_file(thread, *content, thread.argument(index + 1));
       return true;
     }
-    const bool lists_host = first.empty() || (owner && first == "task" && name + 1 == parts.size());
+    const bool lists_ids =
+        path == "/proc" || (owner && first == "task" && name + 1 == parts.size());
+    const bool is_folder = first.empty() || lists_ids;
     const bool is_own = owner && is_among(first, {"exe", "cwd", "root", "fd", "maps", "cmdline",
                                                   "environ", "comm", "mem", "coredump_filter"});
-    if (parts[0] != "etc" && !content && !lists_host && !is_own) {
+    if (parts[0] != "etc" && !content && !is_folder && !is_own) {
       // Crash handlers read the files of their own process, so these explain no failure.
-      if (!owner) jobs_.step.gaps.insert("looks for " + given + ", which is not simulated");
+      if (!owner && !has_ended)
+        jobs_.step.gaps.insert("looks for " + given + ", which is not simulated");
       thread.answer(-ENOENT);
       return true;
     }
-    if (parts[0] != "etc" && lists_host && opens)
-      jobs_.report("opens a folder of /" + parts[0] +
-                   ", which shows the host's processes or devices");
+    if (parts[0] == "proc" && opens && is_folder) has_opened_proc_folder_ = true;
+    if (path == "/sys" && opens) jobs_.report("opens /sys, which shows the host's devices");
   }
   if (!translated || thread.group->vdso == 0) return false;
-  Registers call = thread.call;
-  call.argument(index) = jobs_.execution.lend(thread, path.c_str(), path.size() + 1);
-  jobs_.waits.finish_or_wait(thread, jobs_.execution.attempt_as(thread, call));
+  call_with_path(thread, index, path);
   return true;
+}
+
+// The disk answers the calls that describe a file, so that they show nothing of the host.
+void MachineFiles::call_with_path(Thread& thread, int index, const std::string& path) {
+  const Registers original = thread.call;
+  Registers call = original;
+  call.argument(index) = jobs_.execution.lend(thread, path.c_str(), path.size() + 1);
+  if (call.call() != SYS_open && call.call() != SYS_openat) {
+    thread.call = call;
+    std::optional<long> result;
+    try {
+      if (jobs_.extensions.offer_to_extensions(thread)) result = thread.registers().result();
+    } catch (const BadAddress&) {
+      result = -EFAULT;
+    }
+    thread.call = original;
+    if (result) return thread.answer(*result);
+  }
+  jobs_.waits.finish_or_wait(thread, jobs_.execution.attempt_as(thread, call));
 }
 
 void MachineFiles::open_invented_file(Thread& thread, const std::string& content, Address flags) {
@@ -181,7 +207,7 @@ std::optional<std::string> MachineFiles::machine_file(const std::string& path) {
   for (const auto& [name, content] : fixed_machine_files)
     if (path == name) return content;
   if (constexpr std::string_view tables = "/proc/net/"; path.starts_with(tables) && jobs_.network)
-    return jobs_.network->table(path.substr(tables.size()));
+    return jobs_.network->table(path.substr(tables.size()), jobs_.disk);
   const long uptime =
       timespec_of(jobs_.clocks.origin_of(CLOCK_BOOTTIME) + jobs_.now.since_start()).tv_sec;
   std::uint64_t machine = 0;

@@ -57,7 +57,7 @@ struct Step {
   bool repeatable = true;         // false if the step depended on the speed of the host
   bool started_thread = false;    // known only in virtual time
   std::uint64_t preemptions = 0;  // at seeded points
-  // What the simulation does not cover, as predicates such as "calls io_setup, which is not
+  // What the simulation does not cover, as predicates such as "calls mq_open, which is not
   // supported". A process reports each text once.
   std::vector<std::string> unmodelled = {};
   bool is_at_limit = false;  // it is stuck because of a limit of Lockstep, not in an endless loop

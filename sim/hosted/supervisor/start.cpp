@@ -162,7 +162,7 @@ void Starter::install_filter() const {
   if (jobs_.is_server) filter.add(SYS_epoll_pwait, allow, {{2, 128}, {3, 0}});
   for (const auto& installed : jobs_.extensions.installed()) {
     for (const long number : installed.extension->calls())
-      if (number != SYS_mmap) filter.add(number, trace);
+      if (number != SYS_mmap && number != SYS_fcntl) filter.add(number, trace);
     if (!installed.calls[SYS_mmap]) continue;
     filter.add(SYS_mmap, allow, {{3, MAP_ANONYMOUS, BPF_JSET}});
     filter.add(SYS_mmap, trace, {{3, MAP_SHARED, BPF_JSET}});

@@ -25,6 +25,7 @@ const std::map<long, FileCalls::Kind>& FileCalls::kinds() {
     add({SYS_open, SYS_creat}, {&FileCalls::open, plain});
     add({SYS_openat}, {&FileCalls::open, at});
     add({openat2}, {&FileCalls::refuse});
+    add({SYS_fcntl}, {&FileCalls::set_flags});
     add({SYS_mkdir, SYS_mknod}, {&FileCalls::create, plain});
     add({SYS_mkdirat, SYS_mknodat}, {&FileCalls::create, at});
     add({SYS_symlink}, {&FileCalls::create, {-1, 1}, plain});

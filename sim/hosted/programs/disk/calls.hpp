@@ -30,6 +30,14 @@ class FileCalls {
   bool handle(supervisor::Call& call);
   void examine_opens() { examines_opens_ = true; }
   void forget_ended_readers();  // named_pipes.cpp
+  [[nodiscard]] ino_t transient_inode(dev_t device, ino_t real);  // status_calls.cpp
+
+  struct WaitingThread {
+    std::uint64_t sync = 0;
+    long result = 0;
+  };
+  // If the thread's call has just blocked for a stalled sync, the caller now waits for that sync.
+  [[nodiscard]] std::optional<WaitingThread> take_stalled_sync(pid_t thread);  // sync_calls.cpp
 
  private:
   using Address = supervisor::Address;
@@ -57,10 +65,6 @@ class FileCalls {
     std::string seen;        // absolute and resolved; empty if there is no such folder
     File* folder = nullptr;  // null on the host
   };
-  struct WaitingThread {
-    std::uint64_t sync = 0;
-    long result = 0;
-  };
 
   // calls.cpp: the table, and paths.
   [[nodiscard]] static const std::map<long, Kind>& kinds();
@@ -83,6 +87,7 @@ class FileCalls {
 
   // name_calls.cpp
   bool open(Call& call, const Kind& kind);
+  bool set_flags(Call& call, const Kind&);
   bool create(Call& call, const Kind& kind);
   bool remove(Call& call, const Kind& kind);
   bool rename_or_link(Call& call, const Kind& kind);

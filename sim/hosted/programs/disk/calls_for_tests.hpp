@@ -1,9 +1,11 @@
 // Random sequences of file calls, and a FileTree that takes them.
 #pragma once
 
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -27,7 +29,9 @@ struct FileCall {
     link,
     resize,
     write,
-    fsync,  // of the folder, if the name is empty
+    exchange,
+    rewrite,  // opens the file with O_TRUNC, writes the bytes and closes it
+    fsync,    // of the folder, if the name is empty
     fdatasync,
     msync,  // of the page at the offset
   };
@@ -65,14 +69,38 @@ inline std::string text_of(const Listing& listing) {
 }
 
 inline std::string text_of(const std::vector<FileCall>& calls) {
-  const std::vector<std::string> kinds{"create", "mkdir", "remove", "rename",    "link",
-                                       "resize", "write", "fsync",  "fdatasync", "msync"};
+  const std::vector<std::string> kinds{"create",  "mkdir",  "remove",    "rename",
+                                       "link",    "resize", "write",     "exchange",
+                                       "rewrite", "fsync",  "fdatasync", "msync"};
   std::string text;
   for (const FileCall& call : calls) {
     text += kinds[static_cast<std::size_t>(call.kind)] + " " + call.name + " " + call.other + " " +
             std::to_string(call.offset) + text_of(Listing{{"", call.bytes}}) + "\n";
   }
   return text;
+}
+
+// Ways to replace a file without a sync, and what ext4 keeps after its next commit.
+struct Replacement {
+  std::vector<FileCall> calls;
+  std::string kept;
+};
+inline std::vector<Replacement> replacements() {
+  using Kind = FileCall::Kind;
+  const FileCall create{Kind::create, "b"}, write{Kind::write, "b", {}, 0, "NN"};
+  const FileCall rename{Kind::rename, "b", "a"}, overwrite{Kind::write, "b", {}, 0, "XX"};
+  std::vector<Replacement> all{
+      {{create, write, rename}, "a: 2*N; "},
+      {{create, write, {Kind::exchange, "b", "a"}}, "a:; b: 1*O; "},
+      {{create, write, {Kind::fsync, "b"}, overwrite, rename}, "a: 2*N; "},
+      {{{Kind::rewrite, "a", {}, 0, "NN"}}, "a: 2*N; "},
+      {{{Kind::rewrite, "a", {}, 0, "NN"}, {Kind::write, "a", {}, 4096, "X"}}, "a: 2*N; "},
+      {{create, write}, "a: 1*O; b:; "}};
+  for (Replacement& one : all) {
+    one.calls.insert(one.calls.begin(),
+                     {{Kind::create, "a"}, {Kind::write, "a", {}, 0, "O"}, {Kind::fsync, "a"}});
+  }
+  return all;
 }
 
 class CalledTree {
@@ -103,6 +131,14 @@ class CalledTree {
       case Kind::resize: return tree.resize(*tree.find(path), offset);
       case Kind::write:
         return tree.write(*tree.find(path), tree.open(*tree.find(path)), offset, call.bytes);
+      case Kind::exchange:
+        check_scratch(renameat2(AT_FDCWD, real(call.name).c_str(), AT_FDCWD,
+                                real(call.other).c_str(), RENAME_EXCHANGE));
+        return tree.renamed(path, other, true);
+      case Kind::rewrite:
+        tree.resize(*tree.find(path), 0);
+        make({Kind::write, call.name, {}, 0, call.bytes});
+        return tree.notice_closes(Instant());
       default: return tree.end_sync(begin_sync(call));
     }
   }

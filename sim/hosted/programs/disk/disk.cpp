@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/hosted/programs/disk/async_io.hpp"
 #include "sim/hosted/programs/disk/calls.hpp"
 #include "sim/hosted/programs/disk/captured_file.hpp"
 #include "sim/hosted/programs/disk/scratch.hpp"
@@ -14,18 +15,28 @@ class FolderDisk final : public ProgramDisk {
   explicit FolderDisk(DiskSettings settings) : state_{std::move(settings)} {}
 
 #ifdef __x86_64__
-  std::vector<long> calls() const override { return FileCalls::numbers(); }
+  std::vector<long> calls() const override {
+    std::vector<long> all = FileCalls::numbers();
+    for (const long number : AsyncIo::numbers()) all.push_back(number);
+    return all;
+  }
   bool handle(supervisor::Call& call) override {
-    const bool is_handled = captured_.handle(call) || calls_.handle(call);
+    advance(call.now());
+    if (take_closing()) notice_closes(call.now());
+    const bool is_handled = captured_.handle(call) || async_io_.handle(call) || calls_.handle(call);
     if (std::exchange(state_.ends_step, false)) end_step();
     return is_handled;
+  }
+  ino_t seen_inode(dev_t device, ino_t real) override {
+    return calls_.transient_inode(device, real);
   }
 #else
   std::vector<long> calls() const override { return {}; }
   bool handle(supervisor::Call&) override { return false; }
 #endif
   void settle(Instant now) override {
-    syncs_.advance(now);
+    advance(now);
+    if (take_closing()) notice_closes(now);
 #ifdef __x86_64__
     calls_.forget_ended_readers();
 #endif
@@ -40,14 +51,15 @@ class FolderDisk final : public ProgramDisk {
   void set_failing(bool failing) override { state_.failing = failing; }
 
   std::vector<DiskEvent> take_events(Instant now) override {
-    syncs_.advance(now);
+    advance(now);
     return std::exchange(state_.events, {});
   }
   std::optional<Instant> next_sync_end() const override { return syncs_.next_end(); }
   bool is_syncing() const override { return syncs_.is_busy(); }
 
+  void notice_closes(Instant now) override { tree_.notice_closes(now); }
   void write_back(Instant now) override {
-    syncs_.advance(now);
+    advance(now);
     if (!syncs_.is_stalled()) tree_.write_back(now);
   }
   void make_durable() override { tree_.end_sync(tree_.begin_sync(tree_.everything())); }
@@ -73,6 +85,13 @@ class FolderDisk final : public ProgramDisk {
   }
 
  private:
+  void advance(Instant now) {
+    syncs_.advance(now);
+#ifdef __x86_64__
+    if (async_io_.complete_due(now)) wake();
+#endif
+  }
+
   std::shared_ptr<DiskScratch> scratch_ = DiskScratch::shared();
   std::string folder_ = scratch_->new_path();
   DiskState state_;
@@ -81,6 +100,7 @@ class FolderDisk final : public ProgramDisk {
 #ifdef __x86_64__
   FileCalls calls_{state_, syncs_};
   CapturedFile captured_{state_.settings};
+  AsyncIo async_io_{calls_, syncs_};
 #endif
 };
 

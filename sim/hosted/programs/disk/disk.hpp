@@ -98,6 +98,8 @@ class ProgramDisk : public supervisor::Extension {
   [[nodiscard]] virtual std::optional<Instant> next_sync_end() const = 0;
   [[nodiscard]] virtual bool is_syncing() const = 0;
 
+  // Call this after the node's programs have ended, which has closed their files.
+  virtual void notice_closes(Instant now) = 0;
   // Makes old changes durable, as the kernel does by itself. Call this before each step.
   virtual void write_back(Instant now) = 0;
   // Makes all earlier changes durable at once, without an event.

@@ -149,12 +149,18 @@ void FileTree::forget_changes(File& file, Order upto) {
   std::erase_if(file.flushed, [&](const auto& page) { return page.second.upto <= upto; });
 }
 
-// Before ext4 commits a rename that replaces a file, it writes the new data (auto_da_alloc).
+bool FileTree::has_unallocated_data(const File& file) {
+  return std::ranges::any_of(
+      file.changes, [](const Change& change) { return !change.resizes && needs_commit(change); });
+}
+
+// Before ext4 commits a rename that replaces a file, it writes the new data, unless all of that
+// data has its blocks already (auto_da_alloc). The same holds for the close of a rewritten file.
 void FileTree::commit(Order upto) {
   committed_ = std::max(committed_, upto);
   for (const NameChange& change : pending_) {
     if (change.order > upto) break;
-    if (change.replaces && !strict_names_) forget_changes(file_with(change.file), change.order);
+    if (change.writes_data && !strict_names_) forget_changes(file_with(change.file), change.order);
     apply(change);
   }
   std::erase_if(pending_, [&](const NameChange& change) { return change.order <= upto; });

@@ -33,19 +33,30 @@ class Ext4 {
       case Kind::fsync: return check_scratch(fsync(open(call.name).get()));
       case Kind::fdatasync: return check_scratch(fdatasync(open(call.name).get()));
       case Kind::msync: return sync_page(open(call.name).get(), offset);
+      case Kind::exchange:
+        return check_scratch(
+            renameat2(AT_FDCWD, name.c_str(), AT_FDCWD, other.c_str(), RENAME_EXCHANGE));
+      case Kind::rewrite:
       case Kind::write:
-        REQUIRE(pwrite(open(call.name).get(), call.bytes.data(), call.bytes.size(), offset) ==
-                std::ssize(call.bytes));
+        REQUIRE(pwrite(open(call.name, call.kind == Kind::rewrite ? O_TRUNC : 0).get(),
+                       call.bytes.data(), call.bytes.size(), offset) == std::ssize(call.bytes));
     }
+  }
+
+  void commit() const {
+    const auto other = open("../other", O_CREAT);
+    check_scratch(futimens(other.get(), nullptr));
+    check_scratch(fsync(other.get()));
+  }
+  // Waits for the writes that the kernel has begun, and begins none.
+  void await_writes() const {
+    for (const auto& [name, bytes] : listing_of(path("")))
+      check_scratch(sync_file_range(open(name).get(), 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE));
   }
 
   // Does what the kernel may do at any time: it writes back a page, or commits the journal.
   void act_unasked(Random& random) const {
-    if (random.chance({1, 3})) {
-      const auto other = open("../other", O_CREAT);
-      check_scratch(futimens(other.get(), nullptr));
-      return check_scratch(fsync(other.get()));
-    }
+    if (random.chance({1, 3})) return commit();
     for (const auto& [name, bytes] : listing_of(path(""))) {
       if (random.chance({1, 2})) continue;
       check_scratch(sync_file_range(open(name).get(),
@@ -123,6 +134,19 @@ TEST_CASE("the model can leave every state that ext4 leaves" * doctest::skip()) 
     with_loss += found != disk.listing() ? 1 : 0;
   }
   CHECK(with_loss > 150);
+}
+
+TEST_CASE("ext4 keeps of a replaced file what the model keeps" * doctest::skip()) {
+  for (std::uint64_t folder = 1000; const auto& [calls, kept] : replacements()) {
+    const Ext4 ext4(++folder);
+    for (const FileCall& call : calls) {
+      ext4.make(call);
+      ext4.await_writes();
+    }
+    ext4.commit();
+    INFO(text_of(calls));
+    CHECK(text_of(ext4.after_power_failure()) == kept);
+  }
 }
 
 }  // namespace

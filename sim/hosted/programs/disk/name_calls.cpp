@@ -79,6 +79,15 @@ bool FileCalls::open(Call& call, const Kind& kind) {
   return true;
 }
 
+// Like open(), this ignores O_DIRECT, whose effect would depend on the host's file system.
+bool FileCalls::set_flags(Call& call, const Kind&) {
+  if (call.int_argument(1) != F_SETFL || (call.int_argument(2) & O_DIRECT) == 0) return false;
+  const supervisor::OpenFile* const open = call.file(call.int_argument(0));
+  if (open == nullptr || !S_ISREG(open->status.st_mode)) return false;
+  const int result = fcntl(open->copy.get(), F_SETFL, call.int_argument(2) & ~O_DIRECT);
+  return answer(call, result < 0 ? -errno : 0);
+}
+
 bool FileCalls::create(Call& call, const Kind& kind) {
   const Path path = locate(call, kind.first);
   const Place place = place_of(path);

@@ -138,8 +138,9 @@ std::vector<LostChanges> FileTree::power_failure(Random* torn) {
   const Order upto = choose_commit(torn);
   commit(upto);
   std::map<Id, LostChanges> losses;
-  for (const NameChange& change : pending_)
-    add_to_loss(losses[change.file], change.what, change.at);
+  for (const NameChange& change : pending_) {
+    if (!change.entries.empty()) add_to_loss(losses[change.file], change.what, change.at);
+  }
   for (File& file : files_) {
     if (!file.changes.empty() || !file.stale.empty()) {
       const LostChanges loss = restore(file, open(file), std::max(upto, file.committed), torn);
@@ -155,6 +156,7 @@ std::vector<LostChanges> FileTree::power_failure(Random* torn) {
   for (const auto& [id, loss] : losses)
     all.push_back({label_of(file_with(id)), loss.what, loss.since});
   pending_.clear();
+  emptied_.clear();
   committed_ = order_;
   rebuild();
   return all;

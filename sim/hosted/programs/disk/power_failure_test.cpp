@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 
 #include "sim/hosted/programs/disk/calls_for_tests.hpp"
 
@@ -21,7 +22,9 @@ class DiskTwin {
     const bool has_other = step.names.contains(call.other);
     if (call.kind == CallKind::rename && has_other && step.names[call.other] == step.file) return;
     if (call.kind == CallKind::resize && call.offset == latest(step.file).size()) return;
-    step.replaces = call.kind == CallKind::rename && has_other;
+    if (call.kind == CallKind::write && call.offset + call.bytes.size() > latest(step.file).size())
+      extended_.insert(step.file);
+    step.replaces = call.kind == CallKind::rename && has_other && extended_.erase(step.file) > 0;
     if (!call.other.empty()) step.names[call.other] = step.file;
     if (call.kind == CallKind::remove || call.kind == CallKind::rename) step.names.erase(call.name);
     steps_.push_back(step);
@@ -30,6 +33,7 @@ class DiskTwin {
   // The result ends the sync.
   [[nodiscard]] std::function<void()> begin_sync(const FileCall& call) {
     const int file = call.name.empty() ? 0 : steps_.back().names.at(call.name);
+    extended_.erase(file);
     Synced synced{file, steps_.size(), latest(file).size(), {}};
     if (call.kind == CallKind::msync) synced.page = call.offset;
     std::size_t commit = 1;
@@ -147,6 +151,7 @@ class DiskTwin {
 
   std::vector<Step> steps_{{}};
   std::vector<Synced> syncs_;
+  std::set<int> extended_;  // the files with appended data that nothing has begun to write back
   std::size_t committed_ = 1;
 };
 
@@ -279,6 +284,31 @@ TEST_CASE("names are written back within 10 s, and data within 35 s") {
     disk.tree.write_back(Instant() + seconds(1 + age));
     disk.tree.power_failure(nullptr);
     CHECK(text_of(disk.listing()) == expected);
+  }
+}
+
+TEST_CASE("a commit writes the data of a file that has replaced another, or was rewritten") {
+  for (const auto& [calls, kept] : replacements()) {
+    CalledTree disk;
+    for (const FileCall& call : calls) disk.make(call);
+    disk.tree.write_back(Instant() + seconds(10));
+    disk.tree.power_failure(nullptr);
+    INFO(text_of(calls));
+    CHECK(text_of(disk.listing()) == kept);
+  }
+}
+
+TEST_CASE("a rewritten file is not protected while it is open, or with strict names") {
+  for (const bool strict_names : {false, true}) {
+    CalledTree disk(strict_names);
+    disk.make({CallKind::create, "a"});
+    disk.make({CallKind::fsync, ""});
+    std::optional<FileContents> writer;
+    if (!strict_names) writer.emplace(disk.tree.open(*disk.tree.find("/node/a")));
+    disk.make({CallKind::rewrite, "a", {}, 0, "N"});
+    disk.tree.write_back(Instant() + seconds(10));
+    disk.tree.power_failure(nullptr);
+    CHECK(text_of(disk.listing()) == "a:; ");
   }
 }
 

@@ -93,6 +93,11 @@ int FileCalls::examine(Call& call, Slot slot, int flags, struct stat& status) co
   return 0;
 }
 
+ino_t FileCalls::transient_inode(dev_t device, ino_t real) {
+  const ino_t next = first_inode + transient_inodes_.size();
+  return transient_inodes_.try_emplace({device, real}, next).first->second;
+}
+
 void FileCalls::disguise(const Call& call, struct stat& status) {
   const bool is_folder = S_ISDIR(status.st_mode);
   if (const File* const file = tree_.find(status)) {
@@ -103,9 +108,7 @@ void FileCalls::disguise(const Call& call, struct stat& status) {
     status.st_blksize = disk_page;
   } else if (S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode) || status.st_nlink == 0 ||
              is_synthetic(status)) {
-    const ino_t next = first_inode + transient_inodes_.size();
-    status.st_ino =
-        transient_inodes_.try_emplace({status.st_dev, status.st_ino}, next).first->second;
+    status.st_ino = transient_inode(status.st_dev, status.st_ino);
     status.st_dev = makedev(disk_major, disk_minor + 2);
     status.st_mtim = file_time(disk_.settings.epoch);
     if (is_folder) status.st_nlink = 1;
@@ -231,9 +234,18 @@ bool FileCalls::set_times(Call& call, const Kind& kind) {
 bool FileCalls::read_link(Call& call, const Kind& kind) {
   const Path path = locate(call, kind.first);
   const int room = call.int_argument(kind.first.path + 2);
-  const std::string real = link_target(path.reach);
-  if (room <= 0 || (!path.changed && !is_within(real, tree_.root()))) return false;
+  std::string real = link_target(path.reach);
+  // A descriptor's link in /proc names the inode of a socket or a pipe.
+  struct stat status {};
+  const bool names_inode = (real.starts_with("socket:[") || real.starts_with("pipe:[")) &&
+                           stat(path.reach.c_str(), &status) == 0 &&
+                           real.ends_with("[" + std::to_string(status.st_ino) + "]");
+  if (room <= 0 || (!path.changed && !names_inode && !is_within(real, tree_.root()))) return false;
   if (real.empty()) return answer(call, -errno);
+  if (names_inode) {
+    real.resize(real.find('[') + 1);
+    real += std::to_string(transient_inode(status.st_dev, status.st_ino)) + "]";
+  }
   const std::string seen =
       to_seen_path(tree_.root(), real).substr(0, static_cast<std::size_t>(room));
   call.thread().write_bytes(call.argument(kind.first.path + 1), seen.data(), seen.size());

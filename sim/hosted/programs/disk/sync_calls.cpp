@@ -113,6 +113,11 @@ bool FileCalls::await_sync(Call& call, WaitingThread waiting) {
   return true;
 }
 
+std::optional<FileCalls::WaitingThread> FileCalls::take_stalled_sync(pid_t thread) {
+  const auto waiting = waiting_.extract(thread);
+  return waiting ? std::optional(waiting.mapped()) : std::nullopt;
+}
+
 }  // namespace lockstep::sim::programs
 
 #endif

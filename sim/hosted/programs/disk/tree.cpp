@@ -125,8 +125,9 @@ void FileTree::renamed(const std::string& from, const std::string& to, bool exch
   compare_pages(*file);
   record({.what = "a rename",
           .file = file->id,
-          .replaces = other != nullptr,
+          .writes_data = other != nullptr && !exchanged && has_unallocated_data(*file),
           .entries = {{entry_of(from), exchanged ? other->id : 0}, {entry_of(to), file->id}}});
+  if (exchanged) other->inode_changed = order_;
 }
 
 void FileTree::record(NameChange change) {
@@ -187,6 +188,7 @@ void FileTree::write(File& file, const FileContents& contents, off_t offset,
 }
 
 void FileTree::resize(File& file, off_t size) {
+  if (size == 0) note_emptying(file);
   const FileContents contents = open(file);
   const off_t old_size = contents.size();
   file.modified = wall_clock_;

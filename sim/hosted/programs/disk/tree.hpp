@@ -115,6 +115,9 @@ class FileTree {
   // From now on, the file may change without any call. Its pages are compared when it matters.
   void mapped(File& file);
 
+  // rewrites.cpp. Call this whenever a file may have been closed.
+  void notice_closes(Instant now);
+
   // durability.cpp
   [[nodiscard]] Sync everything() const;
   [[nodiscard]] Sync begin_sync(Sync sync);
@@ -135,8 +138,8 @@ class FileTree {
     Instant at = {};
     const char* what = "";  // such as "its creation"
     Id file = 0;
-    bool replaces = false;
-    std::vector<std::pair<Entry, Id>> entries;
+    bool writes_data = false;                   // the file's data is durable with this change
+    std::vector<std::pair<Entry, Id>> entries;  // none for the close of a rewritten file
   };
   static constexpr Id root_id = 1;
 
@@ -151,7 +154,12 @@ class FileTree {
   void compare_pages(File& file);
   static void remember_pages(File& file, const FileContents& contents, off_t from, off_t to);
 
+  // rewrites.cpp
+  [[nodiscard]] bool has_writer(const File& file) const;
+  void note_emptying(const File& file);
+
   // durability.cpp
+  [[nodiscard]] static bool has_unallocated_data(const File& file);
   void commit(Order upto);
   void commit_folder(Id folder, Order upto);
   static void forget_changes(File& file, Order upto);
@@ -175,6 +183,8 @@ class FileTree {
   std::map<ino_t, Id> by_inode_;
   std::map<Entry, Id> names_, durable_names_;
   std::vector<NameChange> pending_;
+  // The files that were truncated to zero and not closed since, and whether each has been open.
+  std::map<Id, bool> emptied_;
   Order order_ = 0, committed_ = 0;
 };
 

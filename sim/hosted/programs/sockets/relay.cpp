@@ -167,6 +167,7 @@ int SocketRelay::near_end(Call& call, int descriptor) {
 void SocketRelay::adopt(Call& call, int descriptor, Entry entry) {
   const int near = near_end(call, descriptor);
   const SocketId id = entry.id;
+  entry.device = call.file(descriptor)->status.st_dev;
   entry.inode = call.file(descriptor)->status.st_ino;
   Entry& kept = entries_[id] = std::move(entry);
   by_inode_[kept.inode] = &kept;

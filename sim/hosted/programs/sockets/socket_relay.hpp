@@ -35,7 +35,8 @@ class SocketRelay final : public Relay {
   std::vector<long> calls() const override;
   bool handle(supervisor::Call& call) override;
   void settle(Instant /*now*/) override { notice_closes(); }
-  std::optional<std::string> table(std::string_view name) const override;  // tables.cpp
+  std::optional<std::string> table(std::string_view name,  // tables.cpp
+                                   Extension* disk) const override;
   std::optional<Offer> offer(const supervisor::OpenFile& file, std::size_t most) override;
   void use_offer(const supervisor::OpenFile& file, std::size_t read,
                  std::string_view written) override;
@@ -51,6 +52,7 @@ class SocketRelay final : public Relay {
     std::map<std::pair<int, int>, std::string> options = {};  // as set, by level and name
     Duration receive_timeout = {}, send_timeout = {};         // 0: none
     SocketId id = 0;
+    dev_t device = 0;
     ino_t inode = 0;
     bool is_connecting = false;  // until connect() has returned the outcome
     bool connect_blocks = false;

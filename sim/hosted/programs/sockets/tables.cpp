@@ -30,7 +30,7 @@ int state_in_table(const SocketStatus& status) {
 
 }  // namespace
 
-std::optional<std::string> SocketRelay::table(std::string_view name) const {
+std::optional<std::string> SocketRelay::table(std::string_view name, Extension* disk) const {
   const int family = name.ends_with('6') ? AF_INET6 : AF_INET;
   if (family == AF_INET6) name.remove_suffix(1);
   if (name != "tcp" && name != "udp") return std::nullopt;
@@ -47,7 +47,8 @@ std::optional<std::string> SocketRelay::table(std::string_view name) const {
         "{:4}: {} {} {:02X} {:08X}:{:08X} 00:00000000 00000000  1000        0 {} 1 "
         "0000000000000000\n",
         row++, address_in_table(family, status.local), address_in_table(family, status.peer), state,
-        status.unsent, status.unread, id % 1'000'000 + 1);
+        status.unsent, status.unread,
+        disk == nullptr ? entry.inode : disk->seen_inode(entry.device, entry.inode));
   }
   return text;
 }
