@@ -69,6 +69,9 @@ CASES = [
     Case("beanstalkd", ("log line", "lost write", "unwritten value"), "1..200", most_faults=8),
     Case("beanstalkd", PASSES, "1..30",
          ('fuzz.faults=["partition","lose","delay","pause","clock","slow_disk","stall_disk","full_disk"]',)),
+    Case("dqlite", PASSES, "1..10"),
+    Case("galera", ("lost write",), "1..20", most_faults=8),
+    Case("galera", PASSES, "1..3", ("config.env.FLUSH_AT_COMMIT=1",)),
     Case("lockstepd", PASSES, "1..20"),
     Case("lockstepd_services", PASSES, "1..20"),
 ]
