@@ -274,6 +274,10 @@ supervisor_test(programs.disk default programs/disk_test.py)
 foreach(script durability start_up projects)
   supervisor_test(programs.${script} default programs/${script}_test.py)
 endforeach()
+supervisor_test(programs.examine default programs/examine_test.py
+                WITH handlers stacks sameness files snapshots crash_points interruption)
+supervisor_test(programs.examine.tools full programs/examine_test.py WITH debugger go_panics exceptions
+                PACKAGES gdb go)
 supervisor_test(programs.network default programs/network_test.py)
 supervisor_test(programs.lockstepd default programs/lockstepd_test.py BUILDS lockstepd)
 supervisor_test(programs.fetch default programs/fetch_test.py)

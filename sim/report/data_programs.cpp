@@ -78,8 +78,8 @@ void keep_closest(std::vector<TimelineItem>& items, const std::vector<Instant>& 
   std::vector<std::int64_t> distances;
   for (const TimelineItem& item : items) {
     const ProgramEvent& first = *item.first;
-    const bool is_rare =
-        first.kind == Kind::lost || first.kind == Kind::started || first.kind == Kind::exited;
+    const bool is_rare = first.kind == Kind::lost || first.kind == Kind::started ||
+                         first.kind == Kind::exited || first.kind == Kind::stack;
     std::int64_t distance = is_rare ? -1 : std::numeric_limits<std::int64_t>::max();
     for (const Instant at : focus) {
       const Instant closest = std::clamp(at, first.at, item.until.value_or(first.at));

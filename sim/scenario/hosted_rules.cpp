@@ -76,7 +76,7 @@ const RuleRows& server_rule_table() {
         safety,
         "No process of a server dies of a signal or with a stack trace, unless a fault excuses it.",
         {"running server"}},
-       by_pattern},
+       by_cause},
       {{"server exited",
         safety,
         "No server exits before the first fault.",
@@ -93,7 +93,7 @@ const RuleRows& server_rule_table() {
         {"restart of a server"},
         RuleTiming::steps,
         /*uses_deadline=*/true},
-       by_pattern},
+       by_cause},
       {general_rule("internal check"), by_cause}};
   return table;
 }

@@ -8,7 +8,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 FENCE = re.compile(r"^\s*```(.*)$")
 # What runs leave; it is there only after a command of the pages.
 MADE = ("results/experiments", "results/runs", "results/sweeps", "results/fuzz", "results/figures", "results/studies",
-        "results/evaluations",
+        "results/evaluations", "results/replays",
         "results/debug", "results/saturation", "results/cluster")
 
 

@@ -130,7 +130,7 @@ def remains(cases):
         run.communicate()
         cases.that(appeared and eventually(lambda: segments() == 0 and not os.listdir(scratch)),
                    f"{word} leaves no shared memory and no disks after {stop.name}")
-        cases.equal([path for path in out.glob("**/*") if path.is_file()], [], "and no results")
+        cases.equal([path for path in out.glob("**/*") if path.is_file()], [], "and no results, as nothing was logged")
 
 
 if __name__ == "__main__":

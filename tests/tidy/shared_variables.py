@@ -14,6 +14,7 @@ KNOWN = {
         ("sim/base/debugger.cpp", "warned"), ("sim/base/debugger.hpp", "current"),
         ("sim/base/process/child.cpp", "unreaped_children"), ("sim/base/process/heartbeat.hpp", "current"),
         ("sim/program/common/interrupts.cpp", "interrupt_came"), ("sim/program/run/run.cpp", "interrupted_note"),
+        *(("sim/program/run/server_watch.cpp", name) for name in ("servers_interrupted", "give_up_on_servers")),
         ("sim/hosted/child/in_process.cpp", "interpreter_host")],
     "belongs to the thread: its processor core, its timer, its scratch folder and its idle interpreters": [
         ("sim/hosted/child/shared_core.hpp", "turn_"), ("sim/hosted/supervisor/host.cpp", "current"),

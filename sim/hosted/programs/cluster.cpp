@@ -1,6 +1,5 @@
 #include "sim/hosted/programs/cluster.hpp"
 
-#include "sim/scenario/document.hpp"
 #include "sim/world/faults/killed.hpp"
 #include "sim/world/step/run_state.hpp"
 
@@ -31,7 +30,7 @@ Outcome PhaseLogic::simulate_phase(const Scenario& scenario, Fabric& fabric,
                                    const RunOptions& options) {
   try {
     return simulate(scenario, fabric, options, *this);
-  } catch (const ScenarioError&) {
+  } catch (...) {
     cluster_.recorder.flush(1, Instant());
     throw;
   }
@@ -39,13 +38,16 @@ Outcome PhaseLogic::simulate_phase(const Scenario& scenario, Fabric& fabric,
 
 void PhaseLogic::step_node(std::uint32_t node, Instant clock, const Event<NodeAlphabet>& event,
                            Effects<NodeAlphabet>& effects) {
+  cluster_.show_machines(state().steps - 1);
   cluster_.servers[node].step(clock, event, effects);
+  cluster_.report_progress();
   cluster_.recorder.end_node_step(node, role(node));
 }
 
 void PhaseLogic::step_client(NodeId client, const Event<ClientAlphabet>& event,
                              Effects<ClientAlphabet>& effects) {
   cluster_.seats[client.value() - client_base - 1].step(event, effects);
+  cluster_.report_progress();
 }
 
 // The leader is the running server with the most traffic, or the first of several such servers.
@@ -63,7 +65,13 @@ std::string_view PhaseLogic::role(std::uint32_t node) const {
 }
 
 bool PhaseLogic::power_failure(std::uint32_t node, bool torn) {
+  cluster_.show_machines(state().steps);
   return cluster_.servers[node].power_failure(torn);
+}
+
+void PhaseLogic::wipe(std::uint32_t node) {
+  cluster_.show_machines(state().steps);
+  cluster_.servers[node].wipe();
 }
 
 void PhaseLogic::stall_disk(std::uint32_t node, bool stalls) {

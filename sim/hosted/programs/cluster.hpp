@@ -15,10 +15,17 @@ struct Cluster {
   // The arguments outlive the cluster.
   Cluster(const Scenario& written, const Settings& config, Recorder& trace)
       : scenario(written), settings(config), recorder(trace) {}
+  Cluster(const Cluster&) = delete;
+  Cluster& operator=(const Cluster&) = delete;
+  ~Cluster();
 
   // Without clients, their machines stay idle. The clients outlive the cluster.
   void begin_phase(Phase phase, Simulator& simulator, Clients* clients);
   void end_phase();
+
+  // For the run's ServerObserver, if it has one. The first throws if the run is interrupted.
+  void report_progress();
+  void show_machines(std::uint64_t steps_so_far, bool is_end = false);
 
   const Scenario& scenario;
   const Settings& settings;
@@ -36,7 +43,7 @@ class PhaseLogic : public RunLogic {
   explicit PhaseLogic(Cluster& cluster) : cluster_(cluster) {}
   ~PhaseLogic() = default;
 
-  // If the run is refused, the listener gets the logs before the error goes on.
+  // If the run is refused or interrupted, the listener gets the logs before the error goes on.
   [[nodiscard]] Outcome simulate_phase(const Scenario& scenario, Fabric& fabric,
                                        const RunOptions& options);
 
@@ -46,7 +53,7 @@ class PhaseLogic : public RunLogic {
                    Effects<ClientAlphabet>& effects) override;
   [[nodiscard]] std::string_view role(std::uint32_t node) const final;
   bool power_failure(std::uint32_t node, bool torn) final;
-  void wipe(std::uint32_t node) final { cluster_.servers[node].wipe(); }
+  void wipe(std::uint32_t node) final;
   void stall_disk(std::uint32_t node, bool stalls) final;
   void jump_wall_clock(std::uint32_t node, Duration by) final;
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "core/text/to_text.hpp"
+#include "sim/hosted/server_observer.hpp"
 #include "sim/world/disk.hpp"
 #include "sim/world/faults/draw.hpp"
 #include "sim/world/step/run_state.hpp"
@@ -97,6 +98,9 @@ void Computer::make_node_disk(DiskSettings settings) {
   settings.strict_names = settings_.strict_names;
   settings.seed = site_.run.seed_for(Purpose::disk_faults, id_.value());
   settings.stops_at_crash_point = [this] { return site_.recorder.reaches_crash_point(id_); };
+  settings.stopped_before = [this](const std::string& call) {
+    site_.recorder.name_crash_point(call);
+  };
   disk_ = make_disk(std::move(settings));
 }
 
@@ -173,6 +177,7 @@ void Computer::start(const std::vector<Arguments>& commands, bool is_preparation
   const std::uint64_t seed = site_.run.seed_for(Purpose::machine, id_.value(), ++starts_);
   process_ = supervisor::start_in_virtual_time(command,
                                                {seed, epoch_, relay_.get(), disk_.get(), &facts_});
+  if (auto* const observer = site_.recorder.server_observer()) show_program_to(*observer);
   program_wakes_ = clock_;
   log_ = {};
   has_logged_ready_ = has_met_disk_error_ = has_met_failed_sync_ = false;
@@ -207,6 +212,10 @@ supervisor::Step Computer::run(std::string_view input) {
   if (!is_client(id_))
     record_lines(log_.add(site_.machine_time(), ProgramLog::Stream::output, step.output));
   record_lines(log_.add(site_.machine_time(), ProgramLog::Stream::errors, step.errors));
+  // An interruption may have cut the step short, and ends the run after it.
+  if (const auto* observer = site_.recorder.server_observer();
+      observer && observer->is_interrupted())
+    return {};
   for (const std::string& predicate : step.unmodelled) site_.recorder.unmodelled(id_, predicate);
   if (!step.repeatable && step.unmodelled.empty())
     site_.recorder.unmodelled(id_,
@@ -283,6 +292,33 @@ bool Computer::power_failure(Instant clock, bool torn) {
 void Computer::jump_wall_clock(Duration by) {
   facts_.wall_clock_offset = facts_.wall_clock_offset + by;
   program_wakes_ = clock_;
+}
+
+void Computer::show_program_to(hosted::ServerObserver& observer) {
+  const auto on_crash = [this, &observer](const supervisor::StoppedProcess& process) {
+    if (is_client(id_)) return;
+    observer.crashed(site_.phase == Phase::test ? site_.run.now : Instant(),
+                     {id_, disk_->real_folder(), {process}});
+  };
+  supervisor::set_hooks(*process_, {[&observer] { return observer.is_interrupted(); }, on_crash});
+}
+
+CrashReport Computer::report_crash(const supervisor::Crash* crash) {
+  CrashReport report =
+      report_of_crash(crash, read_printed_stack(log_.stack_trace(site_.machine_time())));
+  for (const std::string& line : report.lines) record(ProgramEvent::Kind::stack, line);
+  if (report.lines.empty() && crash != nullptr) site_.recorder.lacks_stack(crash->problem);
+  return report;
+}
+
+std::vector<supervisor::StoppedProcess> Computer::processes() {
+  if (!process_) return {};
+  return supervisor::processes_of(*process_);
+}
+
+std::shared_ptr<ProgramDisk> Computer::give_up_disk() {
+  process_.reset();
+  return std::move(disk_);
 }
 
 void Computer::finish_log() { record_lines(log_.finish(site_.machine_time())); }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/base/random.hpp"
+#include "sim/hosted/programs/crash_report.hpp"
 #include "sim/hosted/programs/launch.hpp"
 #include "sim/hosted/programs/network/transport.hpp"
 #include "sim/hosted/programs/program_log.hpp"
@@ -71,6 +72,11 @@ class Computer {
   void stall_disk(Instant clock, bool stalls) { disk_->set_stalled(clock, stalls); }
   void jump_wall_clock(Duration by);
 
+  // Puts the stack of a crash into the trace. `crash` may be null; the log may have a stack then.
+  CrashReport report_crash(const supervisor::Crash* crash);
+  [[nodiscard]] std::vector<supervisor::StoppedProcess> processes();
+  [[nodiscard]] std::shared_ptr<ProgramDisk> give_up_disk();  // nothing may follow this call
+
   [[nodiscard]] bool is_running() const { return process_ != nullptr; }
   [[nodiscard]] const Launch& launch() const { return launch_; }
   [[nodiscard]] Transport& transport() { return *transport_; }
@@ -90,6 +96,7 @@ class Computer {
   void connect_network();
   void make_node_disk(DiskSettings settings);
   void apply_disk_faults();
+  void show_program_to(hosted::ServerObserver& observer);
   void record_disk_events();
   void record_lines(std::vector<std::string> lines);
   void record(ProgramEvent::Kind kind, std::string text, std::uint64_t number = 0);

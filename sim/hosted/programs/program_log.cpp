@@ -10,14 +10,16 @@ namespace lockstep::sim::programs {
 namespace {
 
 constexpr std::size_t longest_log_line = 64 << 10, longest_quote = 300, remembered_lines = 60;
+constexpr std::size_t longest_trace = 400, longest_trace_line = 1000;
 constexpr Duration last_moments = milliseconds(100);
 constexpr std::string_view python_trace = "Traceback (most recent call last)";
+constexpr std::string_view end_of_node_trace = "Node.js v";
 
 // Of Go, Rust, Java, Node, Python and the sanitizers.
 bool starts_stack_trace(std::string_view line) {
   return line.starts_with("panic: ") || line.starts_with("fatal error: ") ||
          (line.starts_with("thread '") && line.find(" panicked at ") != std::string_view::npos) ||
-         line.starts_with("Exception in thread \"main\"") || line.starts_with("Node.js v") ||
+         line.starts_with("Exception in thread \"main\"") || line.starts_with(end_of_node_trace) ||
          line.starts_with(python_trace) || line.find("Sanitizer: ") != std::string_view::npos;
 }
 
@@ -59,7 +61,21 @@ void ProgramLog::remember(Instant now, const std::string& line) {
   if (line.find_first_not_of(" \t\r") == std::string::npos) return;
   recent_.push_back({now, line.substr(0, longest_quote)});
   if (recent_.size() > remembered_lines) recent_.pop_front();
-  if (starts_stack_trace(line) && !shows_stack_trace(now)) trace_start_ = recent_.back();
+  const bool is_new = starts_stack_trace(line) && !shows_stack_trace(now);
+  if (is_new) trace_start_ = recent_.back();
+  // Python prints the exception that ends the program after its causes.
+  if (is_new || line.starts_with(python_trace)) trace_.clear();
+  if (is_new && line.starts_with(end_of_node_trace)) {
+    for (const Line& earlier : recent_) {
+      if (now - earlier.at <= last_moments) trace_.push_back(earlier.text);
+    }
+  } else if (shows_stack_trace(now) && trace_.size() < longest_trace) {
+    trace_.push_back(line.substr(0, longest_trace_line));
+  }
+}
+
+std::vector<std::string> ProgramLog::stack_trace(Instant now) const {
+  return shows_stack_trace(now) ? trace_ : std::vector<std::string>();
 }
 
 bool ProgramLog::shows_stack_trace(Instant now) const {

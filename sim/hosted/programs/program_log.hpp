@@ -22,6 +22,8 @@ class ProgramLog {
 
   // Whether a language's runtime has just printed a stack trace.
   [[nodiscard]] bool shows_stack_trace(Instant now) const;
+  // The lines of that trace, or none.
+  [[nodiscard]] std::vector<std::string> stack_trace(Instant now) const;
   // The line that most likely explains an exit at this time. Empty if nothing was logged.
   [[nodiscard]] std::string telling_line(Instant now) const;
   // For a message of several lines: each starts with a line break.
@@ -37,6 +39,7 @@ class ProgramLog {
   std::array<std::string, 2> unfinished_;
   std::deque<Line> recent_;
   std::optional<Line> trace_start_;
+  std::vector<std::string> trace_;  // its first lines
 };
 
 }  // namespace lockstep::sim::programs

@@ -11,6 +11,7 @@
 #include "core/text/to_text.hpp"
 #include "sim/hosted/output_observer.hpp"
 #include "sim/hosted/phase_observer.hpp"
+#include "sim/hosted/server_observer.hpp"
 #include "sim/scenario/crash_points.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/program_files.hpp"
@@ -22,6 +23,7 @@ namespace {
 
 constexpr RemarkKind unmodelled_behaviour{"unmodelled_behaviour"};
 constexpr RemarkKind unknown_host{"unknown_host"};
+constexpr RemarkKind missing_stack{"missing_stack"};
 
 std::string names_of_machines(const std::set<NodeId>& machines) {
   std::vector<std::string> names;
@@ -97,6 +99,7 @@ Recorder::Recorder(const Scenario& scenario, const RunOptions& options)
       limit_(Instant() + scenario.duration) {
   for (hosted::StepObserver* const one : options.observers) {
     if (auto* const found = dynamic_cast<hosted::PhaseObserver*>(one)) phases_ = found;
+    if (auto* const found = dynamic_cast<hosted::ServerObserver*>(one)) servers_ = found;
   }
   for (const Fault& fault : scenario.faults) {
     if (fault.trigger.word.starts_with(log_trigger_prefix))
@@ -137,10 +140,21 @@ bool Recorder::reaches_crash_point(NodeId node) {
     signals_.push_back({trigger.word, {}});
     latest_point_ = number;
     is_awaited = true;
+    const std::string point = fmt::format("crash point {} of {}", number, display_name(node));
+    reached_points_.push_back(
+        {now + trigger.after, trigger.after == Duration()
+                                  ? fmt::format(", at {}: before ", point)
+                                  : fmt::format(", {} after {}: ", to_text(trigger.after), point)});
   }
   if (is_awaited && phases_ != nullptr && phases_->awaited_points++ == 0)
     recovering_.emplace(node, now);
   return is_awaited;
+}
+
+void Recorder::name_crash_point(const std::string& call) {
+  for (ReachedPoint& point : reached_points_) {
+    if (point.call.empty()) point.call = text::one_line(call);
+  }
 }
 
 void Recorder::unknown_name(NodeId who, const std::string& name) {
@@ -168,6 +182,8 @@ void Recorder::add_remarks(Remarks& remarks) const {
   for (const auto& [predicate, sentence] : unmodelled_sentences(unmodelled_))
     remarks.add(unmodelled_behaviour, text::one_line(sentence), text::one_line(predicate));
   for (const auto& [name, line] : unknown_name_lines()) remarks.add(unknown_host, line, name);
+  if (!stack_problem_.empty())
+    remarks.add(missing_stack, "a crash has no stack, because " + text::one_line(stack_problem_));
 }
 
 void Recorder::begin_step() {
@@ -280,6 +296,11 @@ void Recorder::pass_on(TraceLine&& line) {
     constexpr std::string_view usual = crash_text_start;
     if (fault->kind == "crash" && fault->text.starts_with(usual))
       fault->text.replace(0, usual.size(), "power failure of ");
+    const auto point = std::ranges::find(reached_points_, fault->at, &ReachedPoint::due);
+    if (point != reached_points_.end()) {
+      fault->text += point->text + point->call;
+      reached_points_.erase(point);
+    }
   }
   if (auto* step = std::get_if<TracedStep>(&line)) {
     std::erase_if(step->sent, [&](const TracedSend& send) {

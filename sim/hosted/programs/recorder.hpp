@@ -19,6 +19,7 @@
 namespace lockstep::hosted {
 class OutputObserver;
 class PhaseObserver;
+class ServerObserver;
 }  // namespace lockstep::hosted
 namespace lockstep::sim {
 struct RunState;
@@ -46,6 +47,8 @@ class Recorder {
   void count_calls(std::uint64_t calls);
   // Returns whether a fault waits for this crash point.
   [[nodiscard]] bool reaches_crash_point(NodeId node);
+  // Names the call of that crash point, such as "fsync(wal)", in the trace of the fault.
+  void name_crash_point(const std::string& call);
   [[nodiscard]] std::uint64_t latest_awaited_point() const { return latest_point_; }  // or 0
   // Fires the triggers that the simulator cannot see in the node's messages to other nodes.
   void end_node_step(std::uint32_t node, std::string_view role);
@@ -66,7 +69,10 @@ class Recorder {
   // Tells a campaign which coverage conditions the programs have.
   void announce_conditions() const;
 
-  // Adds the unmodelled things and the unknown names.
+  void lacks_stack(const std::string& problem) { stack_problem_ = problem; }          // of a crash
+  [[nodiscard]] hosted::ServerObserver* server_observer() const { return servers_; }  // or null
+
+  // Adds the unmodelled things, the unknown names, and why a stack is missing.
   void add_remarks(Remarks& remarks) const;
 
   // Passes a line of the simulator's trace on to the caller, unless it is of no interest.
@@ -79,6 +85,7 @@ class Recorder {
   const RunOptions& options_;
   hosted::OutputObserver* observer_;
   hosted::PhaseObserver* phases_ = nullptr;
+  hosted::ServerObserver* servers_ = nullptr;
   const Instant limit_;  // of the faults
   RunState* run_ = nullptr;
   bool is_start_up_ = false;
@@ -90,6 +97,12 @@ class Recorder {
     std::map<NodeId, std::uint64_t> counts = {};
   };
   std::vector<AwaitedPoint> awaited_points_;
+  struct ReachedPoint {  // whose fault is not in the trace yet
+    Instant due;
+    std::string text, call = {};
+  };
+  std::vector<ReachedPoint> reached_points_;
+  std::string stack_problem_;
   std::optional<std::pair<NodeId, Instant>> recovering_;  // since the first of those was reached
   std::map<std::string, std::set<NodeId>> unknown_names_;
   std::vector<std::string_view> awaited_lines_;  // the words of triggers

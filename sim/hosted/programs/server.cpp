@@ -152,7 +152,7 @@ std::optional<supervisor::Step> Server::run_programs() {
 void Server::judge(const supervisor::Step& step) {
   if (meets_limit(step)) return;
   for (std::size_t i = 0; i < step.crashes.size(); ++i)
-    judge_crash(step.crashes[i], step.crash_signals.at(i));
+    judge_crash(step.crashes[i], step.crash_signals.at(i), step.crash_details.at(i).get());
   if (step.state != supervisor::Step::State::running) return judge_end(step);
   if (step.guest_ended) follow_once(*step.guest_ended, step.guest_succeeded);
   if (is_ready_ || !looks_ready()) return;
@@ -196,7 +196,7 @@ std::string Server::quoted_log() const {
 }
 
 // Of a process behind a start script, or of a worker. Some programs try instructions in a child.
-void Server::judge_crash(const std::string& process, int signal) {
+void Server::judge_crash(const std::string& process, int signal, const supervisor::Crash* crash) {
   const bool is_first_start =
       site_.phase != Phase::test || (!was_ever_ready_ && has_met_no_fault());
   if (is_first_start) survived_.insert(process);
@@ -204,9 +204,10 @@ void Server::judge_crash(const std::string& process, int signal) {
   const bool is_excused = is_first_start || settings_.on_exit == NodeSettings::OnExit::restart ||
                           (is_abort && (computer_.has_disk_trouble() || !is_ready_)) ||
                           (!is_ready_ && survived_.contains(process));
-  const std::string what = fmt::format("lost its process {} at {}{}", text::one_line(process),
-                                       to_text(site_.run.now), quoted_log());
-  if (!is_excused) return violate(crashed_rule, what);
+  const CrashReport report = computer_.report_crash(crash);
+  const std::string what = fmt::format("lost its process {} at {}{}{}", text::one_line(process),
+                                       to_text(site_.run.now), report.place, quoted_log());
+  if (!is_excused) return violate(crashed_rule, what, report.cause);
   record_.lost_processes.add(what);
 }
 
@@ -245,17 +246,20 @@ void Server::judge_end(const supervisor::Step& step) {
   const bool is_stuck = step.state == supervisor::Step::State::stuck;
   const bool is_allowed = settings_.on_exit == NodeSettings::OnExit::restart && !is_stuck;
   const std::string log = quoted_log();
-  const std::string what = fmt::format("{} at {}{}", step.reason, to_text(now), log);
+  last_crash_ = computer_.report_crash(step.fatal_crash.get());
+  const std::string what =
+      fmt::format("{} at {}{}{}", step.reason, to_text(now), last_crash_.place, log);
   if (site_.run.faults.strike_number() == 0 && was_starting && (!is_allowed || was_preparing)) {
     refuse(was_preparing ? "prepare" : "command", step.reason + log,
            has_succeeded(step)
                ? "a server must keep running; if it is meant to end, set on_exit to \"stay_down\""
                : "correct its command or its files");
   }
-  const bool has_signal = step.exit_signal != 0;
+  const int signal = step.fatal_crash ? step.fatal_crash->signal : step.exit_signal;
+  const bool has_signal = signal != 0;
   const bool has_crashed = has_signal || computer_.log().shows_stack_trace(site_.machine_time());
   // A server may call abort() on purpose. A start that fails during faults may succeed after them.
-  const bool may_be_meant = !has_signal || step.exit_signal == SIGABRT;
+  const bool may_be_meant = !has_signal || signal == SIGABRT;
   const bool is_excused =
       is_allowed || (may_be_meant && (computer_.has_disk_trouble() || was_starting));
   if (is_stuck) {
@@ -263,9 +267,10 @@ void Server::judge_end(const supervisor::Step& step) {
   } else if (calm_since_ && ++exits_in_calm_ == most_exits_in_calm) {
     violate(restart_rule,
             fmt::format("ended {} times after the end of all faults; the last time it {}",
-                        most_exits_in_calm, what));
+                        most_exits_in_calm, what),
+            last_crash_.cause);
   } else if (!is_excused && (has_crashed || has_met_no_fault())) {
-    violate(has_crashed ? crashed_rule : exited_rule, what);
+    violate(has_crashed ? crashed_rule : exited_rule, what, last_crash_.cause);
   } else if (has_crashed && !is_allowed && !computer_.has_disk_trouble()) {
     record_.crashed_starts.add(what);
   } else {
@@ -283,6 +288,11 @@ std::string Server::awaited_sign() const {
   const std::set<std::uint16_t> open = computer_.open_ports();
   return fmt::format("does not listen on port {}{}", settings_.ports[0].number,
                      open.empty() ? "" : fmt::format(" (only on {})", fmt::join(open, ", ")));
+}
+
+std::string Server::awaited_in_first_start() const {
+  const bool is_done = site_.phase == Phase::preparation ? is_prepared() : was_ever_ready_;
+  return is_done || !computer_.is_running() ? "" : awaited_sign() + quoted_log();
 }
 
 void Server::check_start(std::optional<Instant> calm_since) {
@@ -313,6 +323,7 @@ void Server::refuse(const char* key, const std::string& problem, const std::stri
   if (!notes.empty()) notes.insert(0, "\n  note: ");
   for (const auto& [name, line] : site_.recorder.unknown_name_lines()) notes += "\n  note: " + line;
   if (record_.lost_processes.count > 0) notes += "\n  note: it " + record_.lost_processes.first;
+  for (const std::string& line : last_crash_.lines) notes += "\n  " + text::one_line(line);
   throw FailedStart({site_.scenario.file,
                      {},
                      std::string("config.") + key,
@@ -323,7 +334,7 @@ void Server::refuse(const char* key, const std::string& problem, const std::stri
 }
 
 // The run goes on only if the scenario accepts the violation and the server can start again.
-void Server::violate(const char* rule, const std::string& predicate) {
+void Server::violate(const char* rule, const std::string& predicate, const std::string& cause) {
   if (has_given_up_) return;
   RunState& run = site_.run;
   const auto& allowed = site_.scenario.expect.may_violate;
@@ -333,7 +344,8 @@ void Server::violate(const char* rule, const std::string& predicate) {
                   rule == std::string_view(restart_rule);
   run.faults.world().at(
       run.now, [&run, stops = has_given_up_,
-                violation = Violation{rule, display_name(id_) + " " + predicate, id_, run.now}] {
+                violation = Violation{
+                    rule, display_name(id_) + " " + predicate, id_, run.now, {}, cause, true}] {
         run.report(violation);
         run.stopped = run.stopped || stops;
       });

@@ -56,6 +56,8 @@ class Server {
   // Call this now and then. `calm_since` is set once the faults have ended.
   void check_start(std::optional<Instant> calm_since);
 
+  // A predicate, such as "does not listen on port 80". Empty unless that start is under way.
+  [[nodiscard]] std::string awaited_in_first_start() const;
   [[nodiscard]] bool is_ready() const { return is_ready_ || has_finished_; }
   [[nodiscard]] bool has_finished() const { return has_finished_; }  // and stays down
   [[nodiscard]] Instant ready_since() const { return ready_since_; }
@@ -70,7 +72,7 @@ class Server {
   void judge(const supervisor::Step& step);
   void judge_end(const supervisor::Step& step);
   void end_programs();
-  void judge_crash(const std::string& process, int signal);
+  void judge_crash(const std::string& process, int signal, const supervisor::Crash* crash);
   void follow_once(const std::string& ending, bool has_worked);
   [[nodiscard]] bool meets_limit(const supervisor::Step& step);
   [[nodiscard]] std::string quoted_log() const;
@@ -78,7 +80,7 @@ class Server {
   [[nodiscard]] std::string awaited_sign() const;
   [[nodiscard]] bool has_met_no_fault() const;
   [[nodiscard]] bool is_in_first_start() const;
-  void violate(const char* rule, const std::string& predicate);
+  void violate(const char* rule, const std::string& predicate, const std::string& cause = {});
 
   const Site& site_;
   const NodeId id_;
@@ -95,6 +97,7 @@ class Server {
   std::uint32_t orders_to_start_ = 0, exits_in_calm_ = 0;
   ServerRecord record_;
   std::string limit_met_;
+  CrashReport last_crash_;  // that has ended the server
   std::set<std::string>
       survived_;  // the crashes of its first start, and the unmodelled things so far
   std::size_t once_done_ = 0;

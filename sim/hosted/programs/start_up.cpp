@@ -8,6 +8,7 @@
 #include <set>
 
 #include "core/text/to_text.hpp"
+#include "sim/hosted/server_observer.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/world/step/run_state.hpp"
 
@@ -48,6 +49,7 @@ class EarlyPhase : public PhaseLogic {
   [[nodiscard]] virtual bool has_ended() = 0;
   void judge(Outcome& /*outcome*/) final {}
   void look() {
+    cluster_.report_progress();
     if (has_ended()) return cluster_.end_phase();
     state().faults.world().at(state().now + between_looks, [this] { look(); });
   }
@@ -124,6 +126,7 @@ const std::map<NodeId, Prepared>& prepared_folders(Cluster& cluster, const RunOp
   if (wanted.empty()) return kept;
   RunOptions only_logs;
   only_logs.listener = options.listener;
+  if (auto* const observer = cluster.recorder.server_observer()) only_logs.observers = {observer};
   Recorder recorder(cluster.scenario, only_logs);
   Cluster own(cluster.scenario, cluster.settings, recorder);
   Preparation(own).run();

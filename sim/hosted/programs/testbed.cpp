@@ -173,6 +173,7 @@ void Testbed::supervise() {
     calm_since_ = state.now;
     ended_strikes_ = state.faults.strike_number();
   }
+  cluster_.report_progress();
   for (Server& server : servers_) server.check_start(calm_since_);
   if (!clients_ && rounds_.next_break() == nullptr && state.faults.none_ahead() &&
       std::ranges::all_of(servers_, &Server::has_finished)) {
@@ -221,6 +222,7 @@ void Testbed::conclude() {
 
 void Testbed::judge(Outcome& outcome) {
   RunState& state = this->state();
+  cluster_.show_machines(state.steps, true);
   for (Server& server : servers_) server.computer().finish_log();
   if (recorder_.has_news()) recorder_.flush(++state.steps, state.now);
   recorder_.output_checks().judge(*cluster_.site, outcome);

@@ -149,6 +149,7 @@ void add_process_calls(CallTable& table) {
   table.add({SYS_exit},
             [](Supervisor& self, Thread& thread) { self.jobs().lifecycle.exit_thread(thread); });
   table.add({SYS_exit_group}, [](Supervisor& self, Thread& thread) {
+    self.jobs().crashes.before_exit(thread, thread.int_argument(0));
     thread.resume();
     self.jobs().lifecycle.reap_process(thread.process_id);
   });

@@ -80,6 +80,8 @@ int Execution::await_stop(Thread& thread, std::optional<Duration> patience) {
       thread.id = thread.process_id;  // exec gives a thread the id of its process
     } else if (errno != EINTR) {
       throw_errno("cannot wait for a supervised thread");
+    } else if (jobs_.hooks.is_cancelled && jobs_.hooks.is_cancelled()) {
+      throw Stuck{"was interrupted"};
     } else if (ticks == 0) {
       cpu_before = cpu_time(thread.process_id);
       watch_pace(thread.process_id, cpu_before);
@@ -204,8 +206,11 @@ long Execution::inject_call(Thread& thread, long number, std::initializer_list<A
   for (int index = 0; const Address argument : arguments) call.argument(index++) = argument;
   thread.set(call);
   for (int stops = 0; stops < 2; ++stops) {  // at the entry and the exit of the call
-    do thread.resume_until_call();
-    while (WSTOPSIG(await_stop(thread)) == SIGSTOP);
+    int status = 0;
+    do {
+      thread.resume_until_call();
+      status = await_stop(thread);
+    } while (WSTOPSIG(status) == SIGSTOP || status >> 16 == PTRACE_EVENT_STOP);
   }
   const long result = thread.registers().result();
   thread.exchange_code(original.rip, *code);

@@ -4,6 +4,7 @@
 
 #include "sim/hosted/supervisor/clock_readings.hpp"
 #include "sim/hosted/supervisor/clocks.hpp"
+#include "sim/hosted/supervisor/crashes.hpp"
 #include "sim/hosted/supervisor/descriptors.hpp"
 #include "sim/hosted/supervisor/entropy.hpp"
 #include "sim/hosted/supervisor/execution.hpp"
@@ -22,6 +23,7 @@
 #include "sim/hosted/supervisor/spin_loops.hpp"
 #include "sim/hosted/supervisor/start.hpp"
 #include "sim/hosted/supervisor/timers.hpp"
+#include "sim/hosted/supervisor/trap_signals.hpp"
 #include "sim/hosted/supervisor/waits.hpp"
 
 namespace lockstep::sim::supervisor {
@@ -31,6 +33,7 @@ struct Jobs : ProgramState {
       : ProgramState(given, setting), supervisor(owner) {}
 
   Supervisor& supervisor;
+  Hooks hooks;
   Entropy entropy{*this};
   Starter starter{*this};
   Scheduler scheduler{*this};
@@ -43,6 +46,8 @@ struct Jobs : ProgramState {
   Futexes futexes{*this};
   Waits waits{*this};
   Signals signals{*this};
+  TrapSignals trap_signals{*this};
+  Crashes crashes{*this};
   Clocks clocks{*this};
   Timers timers{*this};
   ClockReadings readings{*this};

@@ -5,16 +5,17 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstring>
 
 namespace lockstep::sim::supervisor {
 namespace {
 
 constexpr std::size_t most_threads = 4096;
 
-bool is_crash(int status) {
-  const int signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
-  return signal == SIGSEGV || signal == SIGABRT || signal == SIGBUS || signal == SIGILL ||
-         signal == SIGFPE;
+// Continues the exit_text() of a process whose handler has ended it.
+std::string handler_text(int status, const Crash* crash) {
+  if (crash == nullptr || (WIFSIGNALED(status) && WTERMSIG(status) == crash->signal)) return "";
+  return " after signal " + std::to_string(crash->signal) + " (" + strsignal(crash->signal) + ")";
 }
 
 }  // namespace
@@ -44,6 +45,7 @@ void Lifecycle::on_clone(Thread& thread, bool is_vfork) {
   Thread& child = is_process ? add_thread(id, id, thread.process_id)
                              : add_thread(id, thread.process_id, thread.parent_id);
   if (is_process) {
+    jobs_.trap_signals.note_fork(thread.process_id, id);
     child.group->name = thread.group->name;
     child.group->vdso = thread.group->vdso;
     child.group->go_call_site = thread.group->go_call_site;
@@ -64,6 +66,8 @@ void Lifecycle::on_exec(Thread& thread) {
     if (other.process_id == thread.process_id && &other != &thread) other.wait = Wait::gone;
   }
   release_vfork_parent(thread.id);
+  jobs_.trap_signals.note_exec(thread.process_id);
+  jobs_.crashes.take(thread.process_id);
   jobs_.descriptors.note_streams_closed_on_exec(thread);
   ThreadGroup& group = *thread.group;
   jobs_.descriptors.forget_files(group);
@@ -134,6 +138,8 @@ void Lifecycle::note_death(Thread& thread, int status) {
   for (Thread& other : jobs_.threads)
     if (other.parent_id == thread.id) other.parent_id = 0;
   jobs_.timers.forget(jobs_.ids.virtual_id(thread.id));
+  jobs_.trap_signals.forget(thread.id);
+  const std::shared_ptr<const Crash> crash = jobs_.crashes.take(thread.id);
   if (thread.group->is_guest) {
     jobs_.step.guest_ended = exit_text(status);
     jobs_.step.guest_succeeded = status == 0;
@@ -143,16 +149,21 @@ void Lifecycle::note_death(Thread& thread, int status) {
   const bool others_live = std::any_of(jobs_.threads.begin(), jobs_.threads.end(),
                                        [](const Thread& other) { return other.is_alive(); });
   const std::string& command = thread.group->command;
-  const bool daemon_crashed = jobs_.is_server && thread.parent_id == 0 && is_crash(status);
+  const int signal = crash ? crash->signal : WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+  const bool has_crashed = jobs_.is_server && is_crash_signal(signal);
+  const bool daemon_crashed = has_crashed && thread.parent_id == 0;
   if (others_live && !daemon_crashed && (command.empty() || status == 0)) {
-    if (jobs_.is_server && is_crash(status) &&
-        WTERMSIG(status) != thread.group->signal_from_other) {
-      jobs_.step.crashes.push_back(thread.group->name + ", which " + exit_text(status));
-      jobs_.step.crash_signals.push_back(WTERMSIG(status));
+    if (has_crashed && signal != thread.group->signal_from_other) {
+      jobs_.step.crashes.push_back(thread.group->name + ", which " + exit_text(status) +
+                                   handler_text(status, crash.get()));
+      jobs_.step.crash_signals.push_back(signal);
+      jobs_.step.crash_details.push_back(crash);
     }
     return;
   }
   note_exit(status, jobs_.step);
+  jobs_.step.reason += handler_text(status, crash.get());
+  jobs_.step.fatal_crash = crash;
   if (!jobs_.command.companions.empty() && !command.empty())
     jobs_.step.reason += " (" + command + ")";
 }

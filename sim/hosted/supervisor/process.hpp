@@ -21,6 +21,7 @@
 namespace lockstep::sim::supervisor {
 
 class Extension;   // extension.hpp
+struct Crash;      // inspection.hpp
 struct HostFacts;  // host_facts.hpp
 
 struct Command {
@@ -73,6 +74,9 @@ struct Step {
   int exit_signal = 0;                  // if a signal has ended the program
   std::vector<int> crash_signals = {};  // one for each of `crashes`
   bool guest_succeeded = false;         // with `guest_ended`
+  // How a server has crashed, if that has ended it. A signal from another process is no such crash.
+  std::shared_ptr<const Crash> fatal_crash = {};
+  std::vector<std::shared_ptr<const Crash>> crash_details = {};  // for each of `crashes`, or null
 };
 
 // The destructor kills the program and every process that the program started.

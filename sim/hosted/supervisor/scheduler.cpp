@@ -15,6 +15,8 @@ namespace {
 // Shorter waits end within the step. Language runtimes make many of them.
 constexpr Duration lookahead = microseconds(100);
 constexpr Duration shortest_pause = microseconds(10), longest_pause = milliseconds(10);
+// In place of a signal: the thread goes on as if it had not stopped, and the stop is not counted.
+constexpr int uncounted_stop = -1;
 
 }  // namespace
 
@@ -128,7 +130,7 @@ void Scheduler::run(Thread& thread) {
     const bool retry_due = std::exchange(thread.retry_due, false);
     if (!retry_due || !jobs_.descriptors.retry_in_place(thread)) {
       if (retry_due) thread.set(thread.call.repeating());
-      signal = run_to_next_stop(thread, signal);
+      signal = run_to_next_stop(thread, std::max(signal, 0));
     }
     if (signal != 0) continue;
     if (thread.wait == Wait::none && thread.polling >= pause_at) pause(thread);
@@ -140,7 +142,7 @@ void Scheduler::run(Thread& thread) {
   }
 }
 
-// Delivers `signal` unless it is 0, and returns the signal to deliver next.
+// Delivers `signal` unless it is 0, and returns the signal to deliver next, or `uncounted_stop`.
 int Scheduler::run_to_next_stop(Thread& thread, int signal) {
   if (thread.forked != 0) {
     jobs_.execution.attempt(thread);
@@ -158,7 +160,15 @@ int Scheduler::run_to_next_stop(Thread& thread, int signal) {
   }
   jobs_.go_streams.collect_used_offers(thread);
   switch (status >> 16) {
-    case PTRACE_EVENT_SECCOMP: handle_call(thread); break;
+    case PTRACE_EVENT_SECCOMP: {
+      const Registers call = thread.registers();
+      if (call.call() == SYS_rt_sigaction) {
+        jobs_.trap_signals.note_action(thread, call);
+        return uncounted_stop;
+      }
+      handle_call(thread, call);
+      break;
+    }
     case PTRACE_EVENT_CLONE:
     case PTRACE_EVENT_FORK: jobs_.lifecycle.on_clone(thread, false); break;
     case PTRACE_EVENT_VFORK: jobs_.lifecycle.on_clone(thread, true); break;
@@ -167,18 +177,26 @@ int Scheduler::run_to_next_stop(Thread& thread, int signal) {
       if (WSTOPSIG(status) != SIGTRAP)
         jobs_.report_refusal("was stopped by a signal other than SIGSTOP, which is not supported");
       break;
-    default:
-      if (WSTOPSIG(status) == SIGSEGV && jobs_.entropy.emulate_instruction(thread)) break;
-      siginfo_t delivered = thread.signal();
-      jobs_.ids.translate_sender(delivered);
-      thread.set(delivered);
-      return WSTOPSIG(status);
+    default: return take_signal(thread, WSTOPSIG(status));
   }
   return 0;
 }
 
-void Scheduler::handle_call(Thread& thread) {
-  const Registers call = thread.registers();
+// Returns the signal, or 0 if it was the trap of an instruction that the supervisor emulates.
+int Scheduler::take_signal(Thread& thread, int signal) {
+  if (signal == SIGSEGV && jobs_.entropy.emulate_instruction(thread)) {
+    jobs_.trap_signals.repair(thread, SIGSEGV);
+    return 0;
+  }
+  siginfo_t delivered = thread.signal();
+  jobs_.crashes.before_signal(thread, delivered);
+  jobs_.trap_signals.note_delivery(thread, signal);
+  jobs_.ids.translate_sender(delivered);
+  thread.set(delivered);
+  return signal;
+}
+
+void Scheduler::handle_call(Thread& thread, const Registers& call) {
   if (jobs_.descriptors.note_descriptor_change(call) && !jobs_.is_server) return;
   // A signal handler may have come between two attempts of a call.
   if (call.rip != thread.call.rip || call.rsp != thread.call.rsp) thread.retrying = false;

@@ -27,7 +27,8 @@ class Scheduler {
   [[nodiscard]] std::optional<Instant> next_deadline() const;
   void run(Thread& thread);
   int run_to_next_stop(Thread& thread, int signal);
-  void handle_call(Thread& thread);
+  int take_signal(Thread& thread, int signal);
+  void handle_call(Thread& thread, const Registers& call);
   void complete_passed_call(Thread& thread);
   void pause(Thread& thread);
   void count_polling(const Thread& thread);

@@ -2,6 +2,7 @@
 #ifdef __x86_64__
 
 #include <sys/ptrace.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -60,11 +61,19 @@ int SpinLoops::run(Thread& thread, int signal) {
 
 std::optional<int> SpinLoops::advance(Thread& thread) {
   jobs_.readings.grant_readings(thread);
+  std::optional<bool> blocks_trap = (thread.blocked_signals() & signal_bit(SIGTRAP)) != 0;
   thread.resume_for_one_instruction();
   const int status = jobs_.execution.await_stop(thread);
   if (status != W_STOPCODE(SIGTRAP)) return status;
   const int cause = thread.signal().si_code;
-  return cause == TRAP_TRACE || cause == TRAP_BRKPT ? std::nullopt : std::optional(status);
+  if (cause != TRAP_TRACE && cause != TRAP_BRKPT) return status;
+  // A step over a system call has this cause, and the call may have changed the mask.
+  if (cause == TRAP_BRKPT) {
+    const long call = thread.registers().call();
+    if (call == SYS_rt_sigprocmask || call < 0) blocks_trap.reset();  // rt_sigreturn() leaves -1
+  }
+  jobs_.trap_signals.repair(thread, SIGTRAP, blocks_trap);
+  return std::nullopt;
 }
 
 std::optional<int> SpinLoops::search(Thread& thread) {

@@ -182,6 +182,9 @@ void Starter::install_filter() const {
     // The kernel's copy of that vector leads to the real clocks.
     filter.add(SYS_prctl, SECCOMP_RET_ERRNO | EINVAL, {{0, read_auxiliary_vector}});
   }
+  filter.add(SYS_rt_sigaction, allow, {{4, TrapSignals::own_call_mark}});
+  for (const int signal : {SIGSEGV, SIGTRAP})
+    filter.add(SYS_rt_sigaction, trace, {{0, static_cast<unsigned>(signal)}});
   // For note_descriptor_change() and forget_closed_files().
   for (const long number : {SYS_signalfd, SYS_signalfd4}) filter.add(number, trace);
   for (const long number : {SYS_close, SYS_close_range, SYS_dup2, SYS_dup3}) {

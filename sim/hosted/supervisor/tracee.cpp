@@ -31,7 +31,9 @@ const char* status_field(const std::string& status, const std::string& label) {
   return found == std::string::npos ? "" : status.c_str() + found + label.size() + 3;
 }
 
-constexpr std::uint64_t signal_bit(int number) { return std::uint64_t{1} << (number - 1); }
+bool has_signal(const std::string& status, const char* label, int signal) {
+  return (std::strtoull(status_field(status, label), nullptr, 16) & signal_bit(signal)) != 0;
+}
 
 }  // namespace
 
@@ -92,11 +94,19 @@ std::optional<std::uint64_t> Tracee::exchange_code(Address place, std::uint64_t 
 }
 
 std::uint64_t Tracee::exchange_blocked_signals(std::uint64_t signals) const {
-  std::uint64_t previous = 0;
-  request(PTRACE_GETSIGMASK, id, &previous, sizeof previous);
+  const std::uint64_t previous = blocked_signals();
   request(PTRACE_SETSIGMASK, id, &signals, sizeof signals);
   return previous;
 }
+
+std::uint64_t Tracee::blocked_signals() const {
+  std::uint64_t signals = 0;
+  request(PTRACE_GETSIGMASK, id, &signals, sizeof signals);
+  return signals;
+}
+
+bool Tracee::catches(int signal) const { return has_signal(proc_file("status"), "SigCgt", signal); }
+bool Tracee::ignores(int signal) const { return has_signal(proc_file("status"), "SigIgn", signal); }
 
 siginfo_t Tracee::signal() const {
   siginfo_t signal{};

@@ -33,6 +33,10 @@ struct PendingSignals {
   std::uint64_t held = 0;  // pending and blocked, even if they would be ignored
 };
 
+[[nodiscard]] constexpr std::uint64_t signal_bit(int number) {
+  return std::uint64_t{1} << (number - 1);
+}
+
 // A request to a thread that has been killed does nothing. The next waitpid() reports the death.
 struct Tracee {
   pid_t id = 0;
@@ -77,6 +81,9 @@ struct Tracee {
   [[nodiscard]] PendingSignals pending_signals() const;
   [[nodiscard]] struct stat file(int descriptor) const;  // all zero if there is none
   [[nodiscard]] std::string proc_file(const char* name) const;
+  [[nodiscard]] std::uint64_t blocked_signals() const;
+  [[nodiscard]] bool catches(int signal) const;  // with a handler
+  [[nodiscard]] bool ignores(int signal) const;
 };
 
 }  // namespace lockstep::sim::supervisor

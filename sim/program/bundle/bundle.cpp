@@ -14,6 +14,7 @@
 #include "sim/program/common/files_below.hpp"
 #include "sim/program/common/progress_log.hpp"
 #include "sim/program/common/whole_files.hpp"
+#include "sim/program/results/node_files.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/program/results/sweep/home.hpp"
 #include "sim/program/results/tables/compared_run.hpp"
@@ -61,8 +62,11 @@ class PackingList {
     for (int number = 2; results_.contains(place); ++number)
       place = fmt::format("{}-{}", wished, number);
     results_[place] = folder;
-    for (const std::string& name : files_below(folder))
-      if (name != progress_log_name) add(place + "/" + name, folder / name);
+    for (const std::string& name : files_below(folder)) {
+      // The files of servers are large, and replay --until writes them again.
+      if (name != progress_log_name && *fs::path(name).begin() != node_files_name)
+        add(place + "/" + name, folder / name);
+    }
   }
 
   // A figure comes with its numbers and its command, as lockstep plot leaves them.

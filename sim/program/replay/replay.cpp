@@ -13,6 +13,7 @@
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/replay/first_difference.hpp"
 #include "sim/program/replay/replay_journals.hpp"
+#include "sim/program/replay/server_snapshot.hpp"
 #include "sim/program/replay/state_at.hpp"
 #include "sim/program/results/recording.hpp"
 #include "sim/program/results/tables/kept_scenario.hpp"
@@ -27,11 +28,15 @@ namespace lockstep::sim {
 namespace fs = std::filesystem;
 namespace {
 
+constexpr const char* use_of_out =
+    "--out applies only to a bundle (.tar.zst), and names the folder to unpack it into, or to "
+    "--until with unmodified servers";
+
 struct ReplayFlags {
   std::vector<std::string> runs;
   std::string until, fabric = "loop";
   std::optional<std::uint64_t> run;  // of a sweep
-  std::optional<std::string> out;    // of a bundle or journals
+  std::optional<std::string> out;    // of a bundle, journals or servers
   JournalFlags journal;
   unsigned jobs = 2;
   bool diff = false, json = false;
@@ -42,6 +47,7 @@ struct Recorded {
   Scenario scenario;
   FabricKind fabric = FabricKind::loop;
   std::string digest, commit;
+  Json summary = {};  // of the run, if there is one
 };
 
 Recorded recorded_in(const fs::path& folder) {
@@ -52,6 +58,8 @@ Recorded recorded_in(const fs::path& folder) {
   recorded.commit = manifest.value("commit", "");
   const std::string seed = std::to_string(manifest.value("seed", std::uint64_t{1}));
   recorded.scenario = kept_scenario(folder, manifest, {{"seed", seed}});
+  std::ifstream summary(folder / "summary.json");
+  recorded.summary = Json::parse(summary, nullptr, false);
   return recorded;
 }
 
@@ -68,7 +76,7 @@ Recorded recorded_elsewhere(const std::string& file, const std::string& fabric) 
   Recorded recorded;
   recorded.fabric = fabric_of(file, fabric);
   recorded.scenario = load_scenario(file);
-  const auto answer = nlohmann::json::parse(
+  const Json& answer = recorded.summary = Json::parse(
       output_of_self({"run", file, "--fabric", fabric, "--json", "--no-write"}), nullptr, false);
   recorded.digest = answer.is_object() ? answer.value("digest", "none") : "none";
   return recorded;
@@ -87,6 +95,16 @@ std::set<std::string> other_figures(const fs::path& folder, const Outcome& outco
       names.insert(name);
   }
   return names;
+}
+
+// In what a replay of servers differs, or an empty text. Their digest does not cover their crashes.
+std::string difference_from(const Recorded& recorded, const Outcome& outcome) {
+  if (digest_text(outcome.digest) != recorded.digest) return "digest";
+  if (!recorded.summary.is_object()) return {};
+  if (recorded.summary.value("verdict", "") != name_of(outcome.verdict)) return "verdict";
+  const bool ends_alike =
+      recorded.summary.value("ended_ns", outcome.ended.ns()) == outcome.ended.ns();
+  return ends_alike ? "" : "length";
 }
 
 // "5 s" or "1234".
@@ -111,6 +129,56 @@ void print_moments(const Recording& recording, const Outcome& outcome) {
   fmt::print("{}", diagnosis::moments_text(first, recording.lines(), outcome.history));
 }
 
+int replay_run(const ReplayFlags& flags, const Recorded& recorded,
+               std::optional<Standstill>& standstill) {
+  RunOptions options;
+  const bool has_servers = recorded.scenario.protocol == "programs";
+  if (flags.out && !has_servers) throw BadUsage(use_of_out);
+  std::optional<ServerSnapshot> snapshot;
+  if (standstill && has_servers && !flags.journal.no_write) {
+    options.observers.push_back(&snapshot.emplace(
+        read_until(flags.until), flags.out.value_or("results/replays"), recorded.scenario));
+  }
+  Recording recording(0);  // only the faults and the events of whole programs
+  if (standstill)
+    options.listener = [&](TraceLine&& line) { (*standstill)(line); };
+  else if (has_servers && !flags.json)
+    options.listener = [&](TraceLine&& line) { recording(std::move(line)); };
+  const auto debugger = debugger_for(recorded.scenario, flags.journal.break_at);
+  if (debugger) count_steps(*debugger, options);
+  const Outcome outcome = execute(recorded.scenario, recorded.fabric, options);
+  const std::string digest = digest_text(outcome.digest);
+  const bool same = digest == recorded.digest;
+  const auto others = same ? other_figures(flags.runs.front(), outcome) : std::set<std::string>();
+  if (snapshot) snapshot->complete(difference_from(recorded, outcome));
+  if (flags.json) {
+    nlohmann::ordered_json told{{"same", same},
+                                {"digest", digest},
+                                {"recorded", recorded.digest},
+                                {"verdict", name_of(outcome.verdict)},
+                                {"steps", outcome.steps},
+                                {"until", nullptr},
+                                {"other_figures", others},
+                                {"bottleneck", bottleneck_json(outcome)}};
+    if (standstill) told["until"] = standstill->json();
+    if (snapshot) told["servers"] = snapshot->json();
+    fmt::print("{}\n", json_text(told));
+    return same ? exit_pass : exit_not_deterministic;
+  }
+  if (standstill) fmt::print("{}", standstill->text());
+  if (standstill && !standstill->reached()) fmt::print("the run ends there\n");
+  print_moments(recording, outcome);
+  for (const std::string& reason : outcome.reasons) fmt::print("{}\n", reason);
+  if (snapshot) fmt::print("{}", snapshot->text());
+  tell_other_figures(others);
+  fmt::print("digest: {}  recorded: {}  {}  verdict: {}  steps: {}\n", digest, recorded.digest,
+             same ? "same" : "DIFFERENT", name_of(outcome.verdict), outcome.steps);
+  if (!same && !recorded.commit.empty())
+    fmt::print("recorded by build {}; replay --diff shows where two runs diverge\n",
+               recorded.commit);
+  return same ? exit_pass : exit_not_deterministic;
+}
+
 int replay(const ReplayFlags& flags) {
   const JournalFlags& journal = flags.journal;
   if (const auto directories = journals_named(flags.runs);
@@ -124,16 +192,16 @@ int replay(const ReplayFlags& flags) {
     throw BadUsage(
         "expected one RUN or FILE, or directories that hold journals; to compare two runs, add "
         "--diff");
-  if (journal.scenario || journal.trace_steps || journal.allow_torn || journal.no_write)
+  if (journal.scenario || journal.trace_steps || journal.allow_torn ||
+      (journal.no_write && flags.until.empty()))
     throw BadUsage(flags.runs.front() +
                    " holds no journal; --allow-torn, --no-write, --scenario and --trace-steps "
                    "apply only to a directory that was given to --journal");
   std::optional<Standstill> standstill;
   if (!flags.until.empty()) standstill.emplace(read_until(flags.until));
   const std::string& place = flags.runs.front();
-  if (flags.out && (flags.out->empty() || !is_bundle(place) || fs::is_directory(place)))
-    throw BadUsage(
-        "--out applies only to a bundle (.tar.zst), and names the folder to unpack it into");
+  const bool unpacks = is_bundle(place) && !fs::is_directory(place);
+  if (flags.out && (flags.out->empty() || (!unpacks && !standstill))) throw BadUsage(use_of_out);
   if (journal.break_at && (is_bundle(place) || (holds_sweep(place) && !flags.run)))
     throw BadUsage("--break-at applies to a single run; name its folder, or select it with --run");
   if (is_bundle(place)) {
@@ -154,42 +222,7 @@ int replay(const ReplayFlags& flags) {
   const Recorded recorded = sweep                     ? recorded_in_sweep(*sweep, *flags.run)
                             : fs::is_directory(place) ? recorded_in(place)
                                                       : recorded_elsewhere(place, flags.fabric);
-  RunOptions options;
-  Recording recording(0);  // only the faults and the events of whole programs
-  if (standstill)
-    options.listener = [&](TraceLine&& line) { (*standstill)(line); };
-  else if (recorded.scenario.protocol == "programs" && !flags.json)
-    options.listener = [&](TraceLine&& line) { recording(std::move(line)); };
-  const auto debugger = debugger_for(recorded.scenario, journal.break_at);
-  if (debugger) count_steps(*debugger, options);
-  const Outcome outcome = execute(recorded.scenario, recorded.fabric, options);
-  const std::string digest = digest_text(outcome.digest);
-  const bool same = digest == recorded.digest;
-  const auto others = same ? other_figures(place, outcome) : std::set<std::string>();
-  if (flags.json) {
-    nlohmann::ordered_json told{{"same", same},
-                                {"digest", digest},
-                                {"recorded", recorded.digest},
-                                {"verdict", name_of(outcome.verdict)},
-                                {"steps", outcome.steps},
-                                {"until", nullptr},
-                                {"other_figures", others},
-                                {"bottleneck", bottleneck_json(outcome)}};
-    if (standstill) told["until"] = standstill->json();
-    fmt::print("{}\n", json_text(told));
-    return same ? exit_pass : exit_not_deterministic;
-  }
-  if (standstill) fmt::print("{}", standstill->text());
-  if (standstill && !standstill->reached()) fmt::print("the run ends there\n");
-  print_moments(recording, outcome);
-  for (const std::string& reason : outcome.reasons) fmt::print("{}\n", reason);
-  tell_other_figures(others);
-  fmt::print("digest: {}  recorded: {}  {}  verdict: {}  steps: {}\n", digest, recorded.digest,
-             same ? "same" : "DIFFERENT", name_of(outcome.verdict), outcome.steps);
-  if (!same && !recorded.commit.empty())
-    fmt::print("recorded by build {}; replay --diff shows where two runs diverge\n",
-               recorded.commit);
-  return same ? exit_pass : exit_not_deterministic;
+  return replay_run(flags, recorded, standstill);
 }
 
 std::ifstream trace_of(const std::string& run) {
@@ -274,7 +307,7 @@ Word replay_word() {
                 "run folder, sweep folder, scenario file, bundle or journal directories");
   word.flag("--until WHEN", flags.until,
             "stop at a time (such as \"5 s\") or step number, and print every node's state and the "
-            "messages in flight");
+            "messages in flight; for unmodified servers, also write their files and cores");
   add_break_flag(word, flags.journal.break_at);
   word.flag("--fabric", one_of(flags.fabric, {"simgrid", "loop"}),
             "network backend to use for a scenario file");
@@ -282,7 +315,8 @@ Word replay_word() {
   word.flag("--jobs N", within(flags.jobs, 1, 1024), "for a sweep: number of worker processes");
   word.flag("--out FOLDER", flags.out,
             "for a bundle: folder to unpack into (default: results/bundles/<name>); for journals: "
-            "folder for the report (default: results)");
+            "folder for the report (default: results); for servers with --until: folder for files "
+            "and cores (default: results/replays)");
   word.flag("--trace-steps N", flags.journal.trace_steps,
             "for journals: number of steps to draw before --until, the first problem or the end "
             "(default: 20000)");
@@ -290,7 +324,8 @@ Word replay_word() {
             "for journals: where the scenario is now, if the files that it names have moved");
   word.flag("--allow-torn", flags.journal.allow_torn,
             "for journals: replay the intact part of a torn or damaged file");
-  word.flag("--no-write", flags.journal.no_write, "for journals: do not write a report");
+  word.flag("--no-write", flags.journal.no_write,
+            "for journals: do not write a report; with --until: write no files and cores");
   word.flag("--diff", flags.diff, "compare the traces of two run folders");
   word.flag("--json", flags.json, "print only one JSON object");
   word.runs([&] { return flags.diff ? diff(flags) : replay(flags); });

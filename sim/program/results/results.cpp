@@ -59,14 +59,15 @@ bool takes_a_file(const fs::path& folder) {
 }  // namespace
 
 bool write_program_logs(const RunFolder& folder, const std::vector<TraceLine>& lines) {
-  std::map<NodeId, std::string> logs;
+  std::map<std::string, std::string> logs;  // by the names of their files
   for (const ProgramEvent& event : read_program_events(lines)) {
-    if (event.kind == ProgramEvent::Kind::log)
-      logs[event.node] += fmt::format("{:.6f} {}\n", event.at.since_start().seconds(), event.text);
+    const bool is_log = event.kind == ProgramEvent::Kind::log;
+    if (!is_log && event.kind != ProgramEvent::Kind::stack) continue;
+    logs[display_name(event.node) + (is_log ? ".log" : "-stacks.txt")] +=
+        fmt::format("{:.6f} {}\n", event.at.since_start().seconds(), event.text);
   }
   if (!logs.empty()) require_writable(folder.partial() / "node-logs");
-  for (const auto& [node, log] : logs)
-    folder.write("node-logs/" + display_name(node) + ".log", log);
+  for (const auto& [name, log] : logs) folder.write("node-logs/" + name, log);
   return !logs.empty();
 }
 

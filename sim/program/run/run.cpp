@@ -9,15 +9,18 @@
 #include <cstring>
 #include <filesystem>
 
+#include "core/text/to_text.hpp"
 #include "sim/base/file_extension.hpp"
 #include "sim/base/process/programs.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/flag_order.hpp"
 #include "sim/program/common/interrupts.hpp"
+#include "sim/program/common/own_command.hpp"
 #include "sim/program/common/repeated_reason.hpp"
 #include "sim/program/common/terminal.hpp"
 #include "sim/program/common/unused_flags.hpp"
 #include "sim/program/results/judged_file.hpp"
+#include "sim/program/results/node_files.hpp"
 #include "sim/program/results/program_logs.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/program/results/samples.hpp"
@@ -26,6 +29,7 @@
 #include "sim/program/run/debugging.hpp"
 #include "sim/program/run/idle_faults.hpp"
 #include "sim/program/run/scenario_flags.hpp"
+#include "sim/program/run/server_watch.hpp"
 #include "sim/program/run/suite.hpp"
 #include "sim/program/run/twice.hpp"
 #include "sim/scenario/document.hpp"
@@ -240,15 +244,38 @@ void open_folder(const RunFlags& flags, const Scenario& scenario,
                   folder->partial().string()));
 }
 
-// Of servers whose run is refused. The folder keeps its suffix .partial.
-void keep_logs(const RunFlags& flags, const Scenario& scenario, const Recording& recording) {
+// Of servers whose run is refused or interrupted. The folder keeps its suffix .partial.
+void keep_logs(const RunFlags& flags, const Scenario& scenario, const Recording& recording,
+               ServerWatch& servers) {
+  const bool keeps_files = !ServerWatch::release_interrupts() && servers.has_files();
   if (recording.lines().empty()) return;
   RunFolder folder(flags.out, scenario);
-  if (!write_program_logs(folder, recording.lines())) return folder.abandon();
-  fmt::print(stderr, "logs: {}\n", (folder.partial() / "node-logs").string());
+  const std::filesystem::path& path = folder.partial();
+  if (write_program_logs(folder, recording.lines())) {
+    fmt::print(stderr, "logs: {}\n", (path / "node-logs").string());
+  } else if (!keeps_files) {
+    return folder.abandon();
+  }
+  if (keeps_files) fmt::print(stderr, "{}", node_files_text(path, servers.keep_files(path)));
 }
 
-void print_story(const RunFlags& flags, const RunRecord& record, const std::string& path) {
+// Returns its final path. `kept_files` gets the lines about the files of servers, if any are kept.
+std::string complete_folder(RunFolder& folder, const Outcome& outcome, ServerWatch& servers,
+                            std::string& kept_files) {
+  // A shrunk finding passes, because it expects its violation.
+  if (!servers.has_files() || (outcome.verdict == RunVerdict::pass && outcome.violations.empty()))
+    return folder.complete();
+  const std::vector<std::string> left_out = servers.keep_files(folder.partial());
+  std::string path = folder.complete();
+  const Instant at = outcome.violations.empty() ? outcome.ended : outcome.violations.front().at;
+  kept_files = fmt::format("{}cores and all files: {} replay {} --until {}\n",
+                           node_files_text(path, left_out), own_command(), command_argument(path),
+                           command_argument(to_text(at.since_start())));
+  return path;
+}
+
+void print_story(const RunFlags& flags, const RunRecord& record, const std::string& path,
+                 const std::string& kept_files) {
   print_timeline(*record.scenario, *record.recording, *record.outcome);
   if (flags.verbose) {
     std::vector<std::string> violated;
@@ -261,6 +288,7 @@ void print_story(const RunFlags& flags, const RunRecord& record, const std::stri
     fmt::print("checked: nothing; the protocol and the scenario declare no check that applies\n");
   fmt::print("{}", bottleneck_line(*record.scenario, *record.outcome));
   if (!path.empty()) fmt::print("report: {}/report.html\n", path);
+  fmt::print("{}", kept_files);
   if (!record.recording->complete()) {
     fmt::print("the trace keeps the first {} of {} steps in full; --trace-steps keeps more\n",
                flags.trace_steps, record.recording->steps_total());
@@ -276,11 +304,12 @@ int run(const RunFlags& flags) {
   const FabricKind kind = flags.scenario.kind();
   const auto debugger = simulated ? debugger_for(scenario, flags.break_at) : nullptr;
   std::optional<RunFolder> folder;
-  // A run of servers gets its folder at the end, so that an interrupted one leaves nothing behind.
+  // A run of servers gets its folder at the end, so that a killed one leaves nothing behind.
   const bool writes_late = !flags.no_write && simulated && runs_programs(*scenario.format);
   if (writes_late) {
     require_writable(std::filesystem::path(flags.out) / name_of_results(scenario));
     announce_on_interrupt("\nlockstep: interrupted\n");
+    if (!flags.in_suite && !flags.with_timeline) ServerWatch::catch_interrupts(on_interrupt);
   } else if (!flags.no_write) {
     open_folder(flags, scenario, folder);
   }
@@ -293,6 +322,8 @@ int run(const RunFlags& flags) {
       recording(std::move(line));
     };
   }
+  ServerWatch servers(!flags.quiet && !flags.json);
+  if (simulated && runs_programs(*scenario.format)) options.observers.push_back(&servers);
   FirstRun first;
   std::optional<SecondRun> second;
   if (flags.twice) first.observe(options);
@@ -307,12 +338,13 @@ int run(const RunFlags& flags) {
   try {
     outcome = simulated ? execute(scenario, kind, options)
                         : run_on_real_nodes(flags, program, *folder, options.listener, record);
+    if (ServerWatch::release_interrupts()) throw Interrupted();
   } catch (...) {
     // The errors of lockstepd processes refer to their logs.
     const bool has_logs =
         flags.on_lockstepd != nullptr && std::filesystem::exists(folder->partial() / "nodes");
     if (folder && !has_logs) folder->abandon();
-    if (writes_late) keep_logs(flags, scenario, recording);
+    if (writes_late) keep_logs(flags, scenario, recording, servers);
     throw;
   }
   if (writes_late) open_folder(flags, scenario, folder);
@@ -322,21 +354,21 @@ int run(const RunFlags& flags) {
   if (flags.shiviz_events) record.shiviz = {*flags.shiviz_events, most_shiviz_bytes};
   if (second) record.twice = second->difference();
   const bool differs = flags.twice && !first.repeat(flags.scenario, record, outcome);
-  std::string path;
+  std::string path, kept_files;
   if (folder) {
     write_judged_file(*folder, outcome, judged->kept());
     write_run(*folder, record);
     if (flags.sample_rows)
       folder->write(samples_name,
                     samples_header + sample_rows(scenario, outcome, 0, *flags.sample_rows));
-    path = folder->complete().string();
+    path = complete_folder(*folder, outcome, servers, kept_files);
   }
   const int code = differs ? exit_not_deterministic : exit_code(outcome.verdict);
   if (flags.json) {
     print_json_summary(flags, record, path, options.listener ? &recording : nullptr);
     return code;
   }
-  if (!flags.quiet) print_story(flags, record, path);
+  if (!flags.quiet) print_story(flags, record, path, kept_files);
   print_verdict(flags, record, differs);
   return code;
 }

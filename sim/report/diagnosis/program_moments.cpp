@@ -207,8 +207,8 @@ std::string moments_text(const Violation& violation, const std::vector<TraceLine
     told += fmt::format("  {} {:>10.6f} s  {}\n", letter++, moment.at.since_start().seconds(),
                         moment.text);
   }
-  return fmt::format("events before the violation of {}:\n{}", text::one_line(violation.rule),
-                     told);
+  return fmt::format("events before the violation of {}:\n{}{}", text::one_line(violation.rule),
+                     told, stacks_at(events, violation.node, violation.at));
 }
 
 }  // namespace lockstep::sim::diagnosis

@@ -1,6 +1,7 @@
 // What whole programs did, in lanes around each row's line: connections above it, syncs and log lines below it.
 
-const itemKinds = ['log', 'started', 'exited', 'connection', '', '', '', 'sync', '', 'lost', 'disk error'];  // ProgramEvent::Kind
+// By ProgramEvent::Kind. The lines of a crash's stack are shown like its exit.
+const itemKinds = ['log', 'started', 'exited', 'connection', '', '', '', 'sync', '', 'lost', 'disk error', 'exited'];
 const laneHeight = 13;
 const mostPeerLanes = 4;
 

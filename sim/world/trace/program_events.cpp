@@ -19,9 +19,9 @@
 namespace lockstep::sim {
 namespace {
 
-constexpr std::array<std::string_view, 11> program_event_names{
-    "log",    "started",    "exited",     "connecting", "connected", "closed",
-    "broken", "sync_began", "sync_ended", "lost",       "disk_error"};
+constexpr std::array<std::string_view, 12> program_event_names{
+    "log",    "started",    "exited",     "connecting", "connected",  "closed",
+    "broken", "sync_began", "sync_ended", "lost",       "disk_error", "stack"};
 constexpr std::size_t most_event_bytes = 2000;
 
 // Removes the sequences ESC [ … m, and a carriage return at the end.
@@ -108,6 +108,15 @@ std::vector<ProgramEvent> read_program_events(const std::vector<TraceLine>& line
   }
   std::ranges::stable_sort(events, {}, &ProgramEvent::at);
   return events;
+}
+
+std::string stacks_at(const std::vector<ProgramEvent>& events, NodeId node, Instant at) {
+  std::string lines;
+  for (const ProgramEvent& event : events) {
+    if (event.kind == ProgramEvent::Kind::stack && event.node == node && event.at == at)
+      lines += event.text + "\n";
+  }
+  return lines;
 }
 
 }  // namespace lockstep::sim

@@ -28,7 +28,8 @@ struct ProgramEvent {
     sync_began,  // text: the path in the node's folder
     sync_ended,  // of `id`; text: empty, or the error
     lost,        // a power failure undid changes; text: "data/wal: 3 writes, 412 bytes"
-    disk_error   // a call failed because of a disk fault; text: "write data/wal: disk full"
+    disk_error,  // a call failed because of a disk fault; text: "write data/wal: disk full"
+    stack        // text: one line of the stack of a crash
   };
   Instant at;   // by the simulator's clock
   NodeId node;  // a node or a client; for a connection, the end that opened it
@@ -49,5 +50,9 @@ void append_program_event(std::string& news, const ProgramEvent& event);
 
 // Sorted by time. Lines of another form are skipped.
 [[nodiscard]] std::vector<ProgramEvent> read_program_events(const std::vector<TraceLine>& lines);
+
+// The stacks of the node's crashes at that instant, with a line break after each line.
+[[nodiscard]] std::string stacks_at(const std::vector<ProgramEvent>& events, NodeId node,
+                                    Instant at);
 
 }  // namespace lockstep::sim

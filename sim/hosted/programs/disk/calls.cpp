@@ -193,6 +193,7 @@ void FileCalls::report_change(Call& call, const Place& place) {
 bool FileCalls::waits_at_crash_point(Call& call, const File* file) {
   const auto& stops = disk_.settings.stops_at_crash_point;
   if (file == nullptr || file->in_memory || call.is_retry() || !stops || !stops()) return false;
+  if (const auto& stopped = disk_.settings.stopped_before) stopped(describe(call, *file));
   call.block(call.now(), false);
   return disk_.ends_step = true;
 }

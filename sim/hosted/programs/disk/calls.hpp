@@ -95,6 +95,9 @@ class FileCalls {
   bool lacks_space_for(const Call& call, const Place& place);
   void note_creation(Call& call, const Place& place);
 
+  // call_names.cpp
+  [[nodiscard]] std::string describe(const Call& call, const File& file);
+
   // named_pipes.cpp
   bool open_named_pipe(Call& call, const Path& path, Arguments arguments, std::size_t flags_index);
 

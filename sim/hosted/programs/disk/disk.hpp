@@ -57,6 +57,7 @@ struct DiskSettings {
   std::uint64_t seed = 0;     // for short writes
   // Called before each call that changes or syncs a file. If it returns true, the step ends there.
   std::function<bool()> stops_at_crash_point = {};
+  std::function<void(std::string)> stopped_before = {};  // then gets the call, as "fsync(wal)"
   // What programs write to this path goes to the function, and not to the disk. Each open() of the
   // path has a number.
   std::string captured_path = {};
