@@ -278,6 +278,8 @@ supervisor_test(programs.examine default programs/examine_test.py
                 WITH handlers stacks sameness files snapshots crash_points interruption)
 supervisor_test(programs.examine.tools full programs/examine_test.py WITH debugger go_panics exceptions
                 PACKAGES gdb go)
+supervisor_test(programs.operations default programs/operations_test.py)
+supervisor_test(programs.operations.campaigns full programs/operations_test.py WITH subsets shrinking)
 supervisor_test(programs.network default programs/network_test.py)
 supervisor_test(programs.lockstepd default programs/lockstepd_test.py BUILDS lockstepd)
 supervisor_test(programs.fetch default programs/fetch_test.py)

@@ -49,6 +49,9 @@ def scenario_file(name: str) -> str:
 
 def packages_of(scenario: Any) -> list[str]:
     configs = [part.get("config", {}) for part in (scenario, *scenario.get("servers", {}).values())]
+    for config in configs[:]:
+        upgrade = config.get("upgrade", [])
+        configs += upgrade if isinstance(upgrade, list) else [upgrade]
     return list(dict.fromkeys(package for config in configs for package in config.get("packages", [])))
 
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/scenario/fault_type.hpp"
+#include "sim/scenario/server_faults.hpp"
 
 namespace lockstep::sim {
 namespace fault_rows {
@@ -135,7 +136,11 @@ constexpr FaultTraits all[] = {
      .variant_of = "crash",
      .given_to = servers,
      .in_programs = {.turn = 6, .weight = 2, .hits_several = true}},
-    {.key = "wipe", .family = Family::crash, .keeps_victims = true, .leads_to = {"wiped"}},
+    {.key = "wipe",
+     .family = Family::crash,
+     .keeps_victims = true,
+     .leads_to = {"wiped"},
+     .in_programs = {.turn = 20, .weight = 2}},
     {.key = "slow_disk",
      .family = Family::disk,
      .given_to = users_protocols | servers,
@@ -163,7 +168,8 @@ constexpr FaultTraits all[] = {
      .keeps_victims = true,
      .sign = "bit_flipped",
      .why_idle = "the disk had no record",
-     .leads_to = {"start_refused"}},
+     .leads_to = {"start_refused"},
+     .in_programs = {.turn = 21, .weight = 2}},
     {.key = "misdirect",
      .family = Family::damage,
      .keeps_victims = true,
@@ -189,7 +195,44 @@ constexpr FaultTraits all[] = {
      .sign = "twins",
      .why_idle = "it started no second copy"},
     {.key = "vitals", .family = Family::order},
-    {.key = "change_members", .family = Family::order}};
+    {.key = "change_members", .family = Family::order},
+};
+
+// Only unmodified servers have these. A kind with `in_programs` that is given neither to servers
+// nor to Maelstrom programs is generated for servers if `fuzz.faults` names it.
+constexpr std::string_view without_server = "it met no running server";
+constexpr FaultTraits of_servers[] = {
+    {.key = "stop",
+     .family = Family::crash,
+     .sign = "server_stopped",
+     .why_idle = without_server,
+     .in_programs = {.turn = 15, .weight = 2, .hits_several = true}},
+    {.key = "kill_process",
+     .family = Family::crash,
+     .sign = "process_killed",
+     .why_idle = without_server,
+     .in_programs = {.turn = 16, .weight = 2}},
+    {.key = "fail_write",
+     .family = Family::disk,
+     .sign = "write_failed",
+     .why_idle = without_write,
+     .in_programs = {.turn = 17, .weight = 2}},
+    {.key = "upgrade",
+     .family = Family::crash,
+     .sign = "server_upgraded",
+     .why_idle = without_running_node,
+     .in_programs = {.turn = 18, .weight = 3, .hits_several = true}},
+    {.key = "run",
+     .family = Family::process,
+     .sign = "task_succeeded",
+     .why_idle = "its task did not succeed",
+     .in_programs = {.turn = 19, .weight = 3}},
+    {.key = "truncate",
+     .family = Family::damage,
+     .keeps_victims = true,
+     .sign = "file_truncated",
+     .why_idle = without_running_node,
+     .in_programs = {.turn = 22, .weight = 2}}};
 
 // A key that the table lacks does not compile.
 constexpr FaultType named(std::string_view key) {
@@ -239,6 +282,26 @@ const FaultTraits& fault_traits(std::string_view key) {
     if (row.key.size() == key.size() && row.key[0] == key[0] && row.key == key) return row;
   }
   return fault_rows::request;
+}
+
+std::span<const FaultTraits> server_fault_table() { return fault_rows::of_servers; }
+
+const FaultTraits& traits_for_servers(std::string_view key) {
+  for (const FaultTraits& row : fault_rows::of_servers) {
+    if (row.key == key) return row;
+  }
+  return fault_traits(key);
+}
+
+std::vector<std::string> optional_server_faults() {
+  std::vector<std::string> keys;
+  for (const auto rows : {server_fault_table(), fault_table()}) {
+    for (const FaultTraits& row : rows) {
+      if (row.in_programs.weight > 0 && row.given_to == FaultTraits::no_subject)
+        keys.emplace_back(row.key);
+    }
+  }
+  return keys;
 }
 
 std::vector<std::string> default_faults(FaultTraits::Subjects subject) {

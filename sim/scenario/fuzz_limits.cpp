@@ -6,9 +6,12 @@
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/scenario/program_files.hpp"
+#include "sim/scenario/server_faults.hpp"
 
 namespace lockstep::sim {
 namespace {
+
+constexpr const char* default_kinds_word = "default";
 
 std::vector<Value> read_fuzz_list(Reader& fuzz, const std::string& key) {
   const auto value = fuzz.take(key);
@@ -24,6 +27,10 @@ std::string read_fuzz_fault(const Value& item, const ProtocolFormat& format,
   // This is the name that Maelstrom's nemesis has for a crash.
   if (runs_maelstrom(format) && item.json() == "kill") return "crash";
   std::vector<std::string> known = faults_of_programs(format);
+  if (runs_programs(format)) {
+    for (std::string& kind : optional_server_faults()) known.push_back(std::move(kind));
+    known.emplace_back(default_kinds_word);
+  }
   if (known.empty()) {
     for (const FaultSpec* spec : specs) known.emplace_back(spec->key);
     if (format.byzantine) known.emplace_back("forge");
@@ -66,13 +73,19 @@ std::vector<std::string> faults_of_programs(const ProtocolFormat& format) {
 FuzzLimits read_fuzz_limits(Reader fuzz, const ProtocolFormat& format, std::uint32_t nodes,
                             const std::vector<const FaultSpec*>& specs) {
   FuzzLimits limits;
-  for (const Value& item : read_fuzz_list(fuzz, "faults"))
-    limits.faults.push_back(read_fuzz_fault(item, format, specs));
+  for (const Value& item : read_fuzz_list(fuzz, "faults")) {
+    const std::string word = read_fuzz_fault(item, format, specs);
+    const bool is_all = runs_programs(format) && word == default_kinds_word;
+    for (const std::string& kind : is_all ? faults_of_programs(format) : std::vector{word}) {
+      if (std::ranges::count(limits.faults, kind) == 0) limits.faults.push_back(kind);
+    }
+  }
   for (const Value& item : read_fuzz_list(fuzz, "targets"))
     limits.targets.push_back(read_fuzz_target(item, format, nodes));
   if (const auto from = fuzz.take("from")) limits.from = from->duration();
   if (const auto until = fuzz.take("until")) limits.until = until->positive_duration();
   if (const auto longest = fuzz.take("longest")) limits.longest = longest->positive_duration();
+  if (runs_programs(format)) (void)read_server_fuzzing(fuzz);
   fuzz.finish();
   return limits;
 }

@@ -10,6 +10,7 @@
 #include "sim/scenario/parser_tables.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/read_draft.hpp"
+#include "sim/scenario/server_faults.hpp"
 #include "sim/scenario/suggest.hpp"
 #include "sim/scenario/units.hpp"
 
@@ -152,6 +153,14 @@ std::string read_action(Reader& reader, const ParseContext& context, Fault& faul
     fault.action = read_named_action(key, *value, context);
   }
   if (!found.empty()) return found;
+  // Any other action has been read by now.
+  if (const std::string* const key = reader.last_key();
+      key != nullptr && !traits_for_servers(*key).key.empty() &&
+      traits_for_servers(*key).variant_of.empty()) {
+    reader.need(*key).fail_at_key(
+        R"(applies only to unmodified servers ("protocol": "programs"); choose another action, )" +
+        suggestion("", action_names(context)));
+  }
   reader.finish();
   reader.fail("the fault has no action; add an action, " + suggestion("", action_names(context)));
 }

@@ -27,12 +27,15 @@ CORRECT = ("--set", "config.command=./tiny_store correct")
 
 
 def finds_and_shrinks(run, folder, checks):
-    found = run("fuzz", "store.json", "--seeds", "1..40", "--stop-at", 1, "--corpus", "corpus", "--json")
+    # A finding with a crash point needs its earlier writes, and one with a failed sync needs a second fault.
+    campaign = ("fuzz", "store.json", "--seeds", "1..40", "--stop-at", 1, "--without", "crash-points", "--json",
+                "--set", 'fuzz.faults=["crash", "partition", "pause", "kill"]')
+    found = run(*campaign, "--corpus", "corpus")
     if not checks.equal(found.code, 1, "the campaign finds the hasty reply", found):
         return
     first, = found.json()["firsts"]
     checks.equal(first["rule"], "lost write", "the finding is a lost write", first["text"])
-    parallel = run("fuzz", "store.json", "--seeds", "1..40", "--stop-at", 1, "--jobs", 3, "--no-write", "--json").json()
+    parallel = run(*campaign, "--jobs", 3, "--no-write").json()
     checks.equal((parallel["runs"], parallel["firsts"][0]["text"]), (found.json()["runs"], first["text"]),
                  "three jobs find the same")
 

@@ -46,6 +46,7 @@ CASES = [
     Case("etcd_transactions", ("refused write appears", "revision goes back"), "1..20"),
     Case("etcd_auth", PASSES, "1..5", ('config.packages=["etcd-server"]',)),
     Case("tarantool", ("server crashed",), "1..100"),
+    Case("etcd_operations", PASSES, "1..10"),
     Case("redis_everysec", LOST, "1..100"),
     Case("redis_always", PASSES, "1..30"),
     Case("redis_sentinel", ("lost write",), "1..100"),

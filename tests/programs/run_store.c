@@ -49,9 +49,13 @@ static void serve(const char* request, int client, int log, int syncs) {
   dprintf(1, "%s %s wall %ld monotonic %ld\n", method, key, seconds_of(CLOCK_REALTIME), seconds_of(CLOCK_MONOTONIC));
   if (strcmp(key, "segv") == 0) raise(SIGSEGV);
   if (strcmp(key, "quit") == 0) exit(3);
+  const off_t size = lseek(log, 0, SEEK_END);
   if (strcmp(method, "GET") == 0) {
     look_up(key, value);
-  } else if (dprintf(log, "%s %s\n", key, value) < 0 || (syncs && fsync(log) != 0)) {
+  } else if (dprintf(log, "%s %s\n", key, value) < 0) {
+    perror("cannot write");
+    exit(ftruncate(log, size) == 0 ? 1 : 2);  // a full disk may have taken a part of the line
+  } else if (syncs && fsync(log) != 0) {
     fail("cannot write");
   }
   dprintf(client, "HTTP/1.1 %d X\r\nConnection: close\r\nContent-Length: %zu\r\n\r\n%s", *value ? 200 : 404,

@@ -88,7 +88,7 @@ def process_faults(cases):
     cases.that(re.search(r"n1 lost .*log: 1 write", crashed.file("trace.ndjson")), "the trace has the lost write")
     synced = cases.run("a power failure keeps synced writes", scenario({**at, "crash": "n1"}), 0)
     cases.that(synced.operation(2)[1] >= 700, "a machine without power is silent", synced.operation(2))
-    cases.run("a wipe loses them, and restores the files", scenario({**at, "wipe": "n1"}), 1, "lost write")
+    cases.run("a wipe loses them, and restores the files", scenario({**at, "wipe": "n1"}), 2, "lost write")
     cases.equal(cases.run("a pause", scenario({**at, "pause": "n1"}), 0).operation(2), ("ok", 708), "it delays a put")
     for action in ("kill", "crash", "pause", "isolate", "stall_disk"):
         cases.run(f"the final phase ends {action}", scenario({"at": "300 ms", action: "n1"}), 0)

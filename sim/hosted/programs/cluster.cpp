@@ -71,7 +71,7 @@ bool PhaseLogic::power_failure(std::uint32_t node, bool torn) {
 
 void PhaseLogic::wipe(std::uint32_t node) {
   cluster_.show_machines(state().steps);
-  cluster_.servers[node].wipe();
+  cluster_.servers[node].lose_disk();
 }
 
 void PhaseLogic::stall_disk(std::uint32_t node, bool stalls) {

@@ -6,9 +6,13 @@
 #include <algorithm>
 
 #include "core/text/to_text.hpp"
+#include "sim/hosted/programs/file_damage.hpp"
 #include "sim/hosted/server_observer.hpp"
+#include "sim/hosted/supervisor/interventions.hpp"
+#include "sim/scenario/server_faults.hpp"
 #include "sim/world/disk.hpp"
 #include "sim/world/faults/draw.hpp"
+#include "sim/world/faults/server_specs.hpp"
 #include "sim/world/step/run_state.hpp"
 
 namespace lockstep::sim::programs {
@@ -101,6 +105,7 @@ void Computer::make_node_disk(DiskSettings settings) {
   settings.stopped_before = [this](const std::string& call) {
     site_.recorder.name_crash_point(call);
   };
+  settings.fails_write = [this](const std::string& path) { return fails_write(path); };
   disk_ = make_disk(std::move(settings));
 }
 
@@ -189,6 +194,44 @@ void Computer::start_guest(const Arguments& words) {
   process_->start_guest(words);
   program_wakes_ = clock_;
   record(ProgramEvent::Kind::started, fmt::format("{}", fmt::join(words, " ")));
+}
+
+supervisor::Process& Computer::process_to_change() {
+  program_wakes_ = clock_;
+  return *process_;
+}
+
+void Computer::start_companion(const Arguments& words) {
+  supervisor::start_companion(process_to_change(), words);
+  record(ProgramEvent::Kind::started, fmt::format("{}", fmt::join(words, " ")));
+}
+
+bool Computer::upgrade() {
+  if (launch_.upgrades.empty()) return false;
+  std::vector<Launch> later = std::move(launch_.upgrades);
+  launch_ = std::move(later.front());
+  later.erase(later.begin());
+  launch_.upgrades = std::move(later);
+  return true;
+}
+
+void Computer::replace_files(const DiskImage& image) {
+  disk_->wipe();  // ends the syncs in progress
+  is_sync_doomed_ = false;
+  disk_->load(image);
+}
+
+bool Computer::fails_write(const std::string& path) {
+  FaultInjector& faults = site_.run.faults;
+  if (!failing_files_ || !faults.is(id_.value() - 1, condition::failing_write) ||
+      !matches_file_pattern(*failing_files_, path))
+    return false;
+  faults.forget(id_.value() - 1, condition::failing_write);
+  failing_files_.reset();
+  record(ProgramEvent::Kind::disk_error, path + ": input/output error");
+  site_.run.witnesses.emplace(traits_for_servers("fail_write").sign);
+  has_met_disk_error_ = has_met_failed_sync_ = true;
+  return true;
 }
 
 void Computer::stop() {
@@ -313,7 +356,7 @@ CrashReport Computer::report_crash(const supervisor::Crash* crash) {
 
 std::vector<supervisor::StoppedProcess> Computer::processes() {
   if (!process_) return {};
-  return supervisor::processes_of(*process_);
+  return supervisor::stopped_processes_of(*process_);
 }
 
 std::shared_ptr<ProgramDisk> Computer::give_up_disk() {

@@ -71,6 +71,13 @@ class Computer {
   void make_durable() { disk_->make_durable(); }
   void stall_disk(Instant clock, bool stalls) { disk_->set_stalled(clock, stalls); }
   void jump_wall_clock(Duration by);
+  // For supervisor/interventions.hpp. Both require that a program is running.
+  [[nodiscard]] supervisor::Process& process_to_change();
+  void start_companion(const Arguments& words);
+  bool upgrade();  // from the next start on; false if there is no further version
+  void replace_files(const DiskImage& image);  // REQUIRES: no program is running.
+  // The pattern for the fault `fail_write`, which lasts as long as the node has its condition.
+  void fail_write_to(std::string pattern) { failing_files_ = std::move(pattern); }
 
   // Puts the stack of a crash into the trace. `crash` may be null; the log may have a stack then.
   CrashReport report_crash(const supervisor::Crash* crash);
@@ -87,8 +94,8 @@ class Computer {
   [[nodiscard]] bool has_logged_ready() const { return has_logged_ready_; }
   // Whether a call has failed because of the disk, or the node's disk is full or stalled now.
   [[nodiscard]] bool has_disk_trouble() const;
-  [[nodiscard]] bool has_met_failed_sync() const { return has_met_failed_sync_; }
-  [[nodiscard]] bool has_used_network() const { return has_used_network_; }  // ever
+  [[nodiscard]] bool has_met_failed_sync() const { return has_met_failed_sync_; }  // or write
+  [[nodiscard]] bool has_used_network() const { return has_used_network_; }        // ever
   // The packets with new data for other nodes in the last one to two seconds.
   [[nodiscard]] std::uint64_t recent_traffic() const;
 
@@ -97,6 +104,7 @@ class Computer {
   void make_node_disk(DiskSettings settings);
   void apply_disk_faults();
   void show_program_to(hosted::ServerObserver& observer);
+  bool fails_write(const std::string& path);
   void record_disk_events();
   void record_lines(std::vector<std::string> lines);
   void record(ProgramEvent::Kind kind, std::string text, std::uint64_t number = 0);
@@ -123,6 +131,7 @@ class Computer {
   bool is_preparation_ = false, has_logged_ready_ = false, has_met_disk_error_ = false;
   bool has_met_failed_sync_ = false, has_used_network_ = false;
   bool is_sync_doomed_ = false;  // the disk knows of the fault `fail_sync`
+  std::optional<std::string> failing_files_;
   std::int64_t traffic_second_ = 0;
   std::uint64_t traffic_ = 0, earlier_traffic_ = 0;  // in that second, and in the one before
 };

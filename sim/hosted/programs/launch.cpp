@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
+#include <deque>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -76,11 +77,12 @@ bool is_script_name(const fs::path& word) {
 // Collects the files of one machine, and finds its programs.
 class Launcher {
  public:
-  Launcher(const Scenario& scenario, const Settings& settings, NodeId self, const Program& program)
+  Launcher(const Scenario& scenario, const Settings& settings, NodeId self, const Program& program,
+           const std::vector<std::string>& packages)
       : scenario_(scenario),
         settings_(settings),
         self_(self),
-        packages_(is_client(self) ? settings.packages : settings.node(self).packages),
+        packages_(packages),
         places_{node_folder, fmt::format("{}/{}", node_folder, scenario_subfolder),
                 packages_.empty() ? "" : (package_store() / packages_.front()).string()} {
     for (const FileSpec& file : program.files) add_file(file);
@@ -88,6 +90,7 @@ class Launcher {
     for (const CommandLine& line : program.commands) launch_.commands.push_back(words_of(line));
     for (const CommandLine& line : program.prepare) launch_.prepare.push_back(words_of(line));
     for (const CommandLine& line : program.once) launch_.once.push_back(words_of(line));
+    for (const auto& [name, line] : program.tasks) launch_.tasks[name] = words_of(line);
   }
 
   [[nodiscard]] const std::vector<NamedFile>& inputs() const { return inputs_; }
@@ -108,6 +111,7 @@ class Launcher {
     for (auto* commands : {&launch_.commands, &launch_.prepare, &launch_.once}) {
       for (Arguments& words : *commands) words.front() = find_program(words.front(), searched);
     }
+    for (auto& [name, words] : launch_.tasks) words.front() = find_program(words.front(), searched);
     environment_.insert({{"HOME", node_folder},
                          {"TMPDIR", node_folder},
                          {"PYTHONUNBUFFERED", "1"},
@@ -342,11 +346,33 @@ class Launcher {
   std::uintmax_t copied_bytes_ = 0;
 };
 
+// One for the machine's program, and one for each of its upgrades.
+std::deque<Launcher> launchers_of(const Scenario& scenario, const Settings& settings, NodeId self,
+                                  const Program& program) {
+  std::deque<Launcher> launchers;
+  launchers.emplace_back(scenario, settings, self, program,
+                         is_client(self) ? settings.packages : settings.node(self).packages);
+  if (is_client(self)) return launchers;
+  for (const Upgrade& upgrade : settings.node(self).upgrades)
+    launchers.emplace_back(scenario, settings, self, upgrade.program, upgrade.packages);
+  return launchers;
+}
+
 }  // namespace
 
 Launch launch_of(const Scenario& scenario, const Settings& settings, NodeId self,
                  const Program& program) {
-  return Launcher(scenario, settings, self, program).finish();
+  std::deque<Launcher> launchers = launchers_of(scenario, settings, self, program);
+  Launch launch = std::move(launchers.front()).finish();
+  for (std::size_t index = 1; index < launchers.size(); ++index) {
+    Launch& upgrade = launch.upgrades.emplace_back(std::move(launchers[index]).finish());
+    std::set<std::string> known;
+    for (const InitialFile& file : launch.files) known.insert(file.path);
+    for (InitialFile& file : std::exchange(upgrade.files, {})) {
+      if (!known.contains(file.path)) launch.files.push_back(std::move(file));
+    }
+  }
+  return launch;
 }
 
 std::vector<NamedFile> files_of_programs(const Scenario& scenario) {
@@ -356,8 +382,8 @@ std::vector<NamedFile> files_of_programs(const Scenario& scenario) {
   for (const auto& [id, address] : settings.addresses) {
     const Program* const program = is_client(id) ? client : &settings.node(id).program;
     if (program == nullptr) continue;
-    const Launcher launcher(scenario, settings, id, *program);
-    files.insert(files.end(), launcher.inputs().begin(), launcher.inputs().end());
+    for (const Launcher& launcher : launchers_of(scenario, settings, id, *program))
+      files.insert(files.end(), launcher.inputs().begin(), launcher.inputs().end());
   }
   return files;
 }

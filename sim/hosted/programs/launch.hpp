@@ -4,6 +4,7 @@
 // on where the scenario is stored.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,8 @@ struct Launch {
   std::vector<Arguments> commands, prepare, once;
   std::vector<std::string> environment;  // "NAME=VALUE"
   std::vector<InitialFile> files;
+  std::map<std::string, Arguments> tasks = {};
+  std::vector<Launch> upgrades = {};  // their files are among `files`
 };
 
 // Both throw ScenarioError.

@@ -5,6 +5,8 @@
 #include "sim/hosted/programs/output_checks.hpp"
 #include "sim/hosted/programs/testbed.hpp"
 #include "sim/scenario/program_files.hpp"
+#include "sim/scenario/server_faults.hpp"
+#include "sim/world/faults/server_specs.hpp"
 
 namespace lockstep::sim::programs {
 namespace {
@@ -18,16 +20,20 @@ ProtocolFormat programs_format() {
   format.roles = {"leader", "follower"};
   const std::size_t space = kill_verb.find(' ');
   format.verbs = {std::string(kill_verb.substr(0, space))};
-  format.read_arguments = [space](const std::string&, Reader&, std::uint32_t) {
+  format.witnesses = with_those_of_the_world({"killed"}, true);
+  for (const FaultTraits& kind : server_fault_table()) {
+    format.verbs.emplace_back(kind.key);
+    format.witnesses.emplace_back(kind.sign);
+  }
+  format.read_arguments = [space](const std::string& verb, Reader& reader, std::uint32_t) {
+    if (find_server_spec(verb) != nullptr) return read_server_arguments(verb, reader);
     return std::string(kill_verb.substr(space + 1));
   };
   for (const std::string_view name : traffic_names)
     format.messages.push_back({std::string(name), {}});
   format.operations = client_operations();
-  format.witnesses = with_those_of_the_world({"killed"}, true);
-  for (const char* impossible :
-       {"kept_silent", "lied", "equivocated", "replayed", "forged", "twins", "torn_tail",
-        "start_refused", "bit_flipped", "misdirected", "tail_lost"})
+  for (const char* impossible : {"kept_silent", "lied", "equivocated", "replayed", "forged",
+                                 "twins", "torn_tail", "start_refused", "misdirected", "tail_lost"})
     std::erase(format.witnesses, impossible);
   format.rules = client_rules();
   format.rules.insert(format.rules.end(), {log_line_rule, assertion_rule});

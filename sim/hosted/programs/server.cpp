@@ -10,15 +10,18 @@
 #include "core/text/to_text.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/program_files.hpp"
-#include "sim/world/faults/killed.hpp"
+#include "sim/scenario/server_faults.hpp"
 #include "sim/world/step/run_state.hpp"
 
 namespace lockstep::sim::programs {
 namespace {
 
-constexpr Duration restart_delay = seconds(1);
 constexpr Duration first_moments = milliseconds(100);  // an exit in this time is a failed start
 constexpr std::uint32_t most_exits_in_calm = 3;
+
+bool has_data(const std::pair<NodeId, Message>& packet) {
+  return !packet_in(packet.second)->bytes.empty();
+}
 
 // The usual line, followed by the command and the end of its log.
 class FailedStart final : public ScenarioError {
@@ -37,7 +40,8 @@ Server::Server(const Site& site, NodeId id)
     : site_(site),
       id_(id),
       settings_(site.settings.node(id)),
-      computer_(site, id, &settings_.program) {}
+      computer_(site, id, &settings_.program),
+      fault_random_(site.run.seed_for(Purpose::targets, id.value())) {}
 
 void Server::step(Instant clock, const Event<NodeAlphabet>& event, Effects<NodeAlphabet>& effects) {
   clock_ = clock + site_.origin;
@@ -55,10 +59,12 @@ void Server::step(Instant clock, const Event<NodeAlphabet>& event, Effects<NodeA
     }
   }
   // The order of a kill may wait behind other events.
-  if (site_.run.faults.is(id_.value() - 1, condition::killed)) end_programs();
+  if (is_killed()) end_programs();
+  maintain();
   const std::optional<supervisor::Step> ran = run_programs();
   // Before the judgement, which may depend on the traffic and quote the failed look-ups.
   std::vector<std::pair<NodeId, Message>> packets = computer_.take_packets();
+  if (damage_.backup && std::ranges::any_of(packets, has_data)) damage_.backup->is_outdated = true;
   if (ran) judge(*ran);
   for (auto& [to, message] : packets) {
     if (is_client(to)) {
@@ -70,7 +76,7 @@ void Server::step(Instant clock, const Event<NodeAlphabet>& event, Effects<NodeA
   }
   // Such a preparation depends on other nodes, so it is left to the start-up.
   if (site_.phase == Phase::preparation && computer_.has_used_network()) end_programs();
-  if (const auto time = computer_.new_timer(start_due_))
+  if (const auto time = computer_.new_timer(next_due()))
     effects.emplace_back(
         SetTimer<MachineTimer>{MachineTimer::wake, TimerEpoch(), *time - site_.origin});
 }
@@ -96,6 +102,8 @@ void Server::follow_once(const std::string& ending, bool has_worked) {
 }
 
 void Server::obey(const Order& order) {
+  if (const auto fault = ServerOrder::of_verb(order.verb)) return suffer(*fault);
+  if (order.verb == "start" && maintenance_.kill_due) maintenance_.is_start_awaited = true;
   if (order.verb == once_verb) {
     if (!computer_.is_running())
       refuse("once", "has ended before the commands of 'once'", "keep it running");
@@ -115,6 +123,7 @@ void Server::obey(const Order& order) {
 // A preparation that was cut short starts over in a new folder.
 void Server::end_programs() {
   const bool was_preparing = !is_prepared() && (prepared_ > 0 || computer_.is_running());
+  abandon_maintenance("a fault ended the node's processes");
   computer_.stop();
   if (was_preparing) wipe();
   start_due_.reset();
@@ -122,6 +131,7 @@ void Server::end_programs() {
 }
 
 bool Server::power_failure(bool torn) {
+  abandon_maintenance("a power failure");
   const bool lost =
       computer_.power_failure(site_.simulator.clock(id_.value() - 1) + site_.origin, torn);
   if (!is_prepared()) wipe();
@@ -153,8 +163,8 @@ void Server::judge(const supervisor::Step& step) {
   if (meets_limit(step)) return;
   for (std::size_t i = 0; i < step.crashes.size(); ++i)
     judge_crash(step.crashes[i], step.crash_signals.at(i), step.crash_details.at(i).get());
-  if (step.state != supervisor::Step::State::running) return judge_end(step);
-  if (step.guest_ended) follow_once(*step.guest_ended, step.guest_succeeded);
+  if (follow_maintenance(step)) return;  // which calls judge_end()
+  if (step.guest_ended && !has_run_once()) follow_once(*step.guest_ended, step.guest_succeeded);
   if (is_ready_ || !looks_ready()) return;
   is_ready_ = was_ever_ready_ = true;
   if (!is_in_first_start()) record_.has_restarted = true;
@@ -202,7 +212,7 @@ void Server::judge_crash(const std::string& process, int signal, const superviso
   if (is_first_start) survived_.insert(process);
   const bool is_abort = signal == SIGABRT;
   const bool is_excused = is_first_start || settings_.on_exit == NodeSettings::OnExit::restart ||
-                          (is_abort && (computer_.has_disk_trouble() || !is_ready_)) ||
+                          (is_abort && (may_give_up() || !is_ready_)) ||
                           (!is_ready_ && survived_.contains(process));
   const CrashReport report = computer_.report_crash(crash);
   const std::string what = fmt::format("lost its process {} at {}{}{}", text::one_line(process),
@@ -260,8 +270,7 @@ void Server::judge_end(const supervisor::Step& step) {
   const bool has_crashed = has_signal || computer_.log().shows_stack_trace(site_.machine_time());
   // A server may call abort() on purpose. A start that fails during faults may succeed after them.
   const bool may_be_meant = !has_signal || signal == SIGABRT;
-  const bool is_excused =
-      is_allowed || (may_be_meant && (computer_.has_disk_trouble() || was_starting));
+  const bool is_excused = is_allowed || (may_be_meant && (may_give_up() || was_starting));
   if (is_stuck) {
     violate(stuck_rule, step.reason);
   } else if (calm_since_ && ++exits_in_calm_ == most_exits_in_calm) {
@@ -271,7 +280,7 @@ void Server::judge_end(const supervisor::Step& step) {
             last_crash_.cause);
   } else if (!is_excused && (has_crashed || has_met_no_fault())) {
     violate(has_crashed ? crashed_rule : exited_rule, what, last_crash_.cause);
-  } else if (has_crashed && !is_allowed && !computer_.has_disk_trouble()) {
+  } else if (has_crashed && !is_allowed && !may_give_up()) {
     record_.crashed_starts.add(what);
   } else {
     record_.exits.add(what);
@@ -301,6 +310,7 @@ void Server::check_start(std::optional<Instant> calm_since) {
       had_fair_start_ || (has_met_no_fault() && site_.run.now >= Instant() + seconds(1));
   const Instant since = std::max(started_at_, calm_since.value_or(Instant()));
   if (is_ready() || site_.run.now - since <= settings_.start_timeout) return;
+  if (maintenance_.kill_due || maintenance_.is_start_awaited) return;
   if (!calm_since && !has_met_no_fault()) return;
   if (!site_.run.faults.world().is_up(id_.value() - 1)) return;
   const std::string problem = awaited_sign() + " after " + to_text(settings_.start_timeout);
@@ -337,6 +347,13 @@ void Server::refuse(const char* key, const std::string& problem, const std::stri
 void Server::violate(const char* rule, const std::string& predicate, const std::string& cause) {
   if (has_given_up_) return;
   RunState& run = site_.run;
+  if (rule == std::string_view(restart_rule) && damage_.is_corrupt &&
+      site_.scenario.expect.violates != rule) {
+    limit_met_ = fmt::format("a server may refuse damaged files, which may explain this: {} {}",
+                             display_name(id_), predicate);
+    has_given_up_ = run.stopped = true;
+    return;
+  }
   const auto& allowed = site_.scenario.expect.may_violate;
   const bool is_accepted =
       is_ignored(site_.scenario, rule) || std::ranges::count(allowed, rule) > 0;

@@ -8,6 +8,11 @@
 #include <vector>
 
 #include "sim/hosted/programs/computer.hpp"
+#include "sim/hosted/programs/server_faults.hpp"
+
+namespace lockstep::sim {
+struct ServerOrder;
+}
 
 namespace lockstep::sim::programs {
 
@@ -15,6 +20,7 @@ inline constexpr const char *crashed_rule = "server crashed", *exited_rule = "se
                             *stuck_rule = "server stuck", *restart_rule = "restart";
 
 inline constexpr const char* once_verb = "once";
+inline constexpr Duration restart_delay = seconds(1);
 
 // The exits or crashes of one kind that were no violations.
 struct ExcusedEnds {
@@ -41,7 +47,7 @@ class Server {
 
   void step(Instant clock, const Event<NodeAlphabet>& event, Effects<NodeAlphabet>& effects);
   bool power_failure(bool torn);
-  void wipe();
+  void lose_disk();  // the fault `wipe`
   // The machine goes on in a new phase, whose time 0 is this much later.
   void begin_phase(Duration later);
   void load_prepared(const DiskImage& image);  // before the first start
@@ -62,11 +68,16 @@ class Server {
   [[nodiscard]] bool has_finished() const { return has_finished_; }  // and stays down
   [[nodiscard]] Instant ready_since() const { return ready_since_; }
   [[nodiscard]] const ServerRecord& record() const { return record_; }
-  // Why a limit of Lockstep has ended the run, or an empty string.
+  [[nodiscard]] const DiskDamage& damage() const { return damage_; }
+  [[nodiscard]] const FaultRecord& fault_record() const { return fault_record_; }
+  // Fails the unfinished tasks. `cause` is an event, such as "the end of the run".
+  void abandon_maintenance(const std::string& cause);
+  // Why a limit of Lockstep or a damaged file has ended the run, or an empty string.
   [[nodiscard]] const std::string& limit_met() const { return limit_met_; }
 
  private:
   void obey(const Order& order);
+  void wipe();
   void start_next();
   std::optional<supervisor::Step> run_programs();
   void judge(const supervisor::Step& step);
@@ -82,11 +93,37 @@ class Server {
   [[nodiscard]] bool is_in_first_start() const;
   void violate(const char* rule, const std::string& predicate, const std::string& cause = {});
 
+  // server_faults.cpp
+  void suffer(const ServerOrder& order);
+  void maintain();
+  [[nodiscard]] bool follow_maintenance(const supervisor::Step& step);
+  [[nodiscard]] std::optional<Instant> next_due() const;
+  [[nodiscard]] bool is_killed() const;
+  [[nodiscard]] bool is_serving() const;
+  [[nodiscard]] bool may_give_up() const;  // a fault excuses a stack trace or abort()
+  void stop_gracefully(const ServerOrder& order);
+  void judge_shutdown(const supervisor::Step& step, const std::string& what);
+  void end_stop(const std::string& how);
+  void kill_one_process(const std::string& name);
+  void damage_file(const ServerOrder& order);
+  void keep_backup(DiskImage files, bool is_of_wipe);
+  void count_refusal(const std::string& what);
+  [[nodiscard]] bool can_start_task() const;
+  void start_task();
+  void end_task(const std::string& how, bool has_worked);
+  void tell(std::string_view kind, std::string text);
+  void note_effect(const std::string& kind, std::string text);
+  void note_no_effect(const std::string& kind, const std::string& cause);
+
   const Site& site_;
   const NodeId id_;
   const NodeSettings& settings_;
   Computer computer_;
   Instant clock_;
+  Random fault_random_;
+  Maintenance maintenance_;
+  DiskDamage damage_;
+  FaultRecord fault_record_;
 
   std::optional<Instant> start_due_;  // by the node's clock
   std::size_t prepared_ = 0;          // how many commands of `prepare` have succeeded

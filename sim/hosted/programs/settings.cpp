@@ -8,6 +8,7 @@
 #include "core/text/to_text.hpp"
 #include "sim/hosted/programs/client.hpp"
 #include "sim/hosted/programs/clients/http_reply.hpp"
+#include "sim/hosted/programs/fault_settings.hpp"
 #include "sim/hosted/programs/network/hosts.hpp"
 #include "sim/hosted/programs/placeholders.hpp"
 #include "sim/scenario/extends.hpp"
@@ -15,6 +16,7 @@
 #include "sim/scenario/program_files.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/world/fabric/fabric.hpp"
+#include "sim/world/faults/server_specs.hpp"
 
 namespace lockstep::sim::programs {
 namespace {
@@ -184,6 +186,22 @@ Program read_optional_program(Reader& reader) {
   return program;
 }
 
+// The node's original program and packages, with the changes of one entry of `upgrade`.
+Upgrade read_upgrade(const Value& value, const NodeSettings& node) {
+  Reader reader = value.object();
+  for (const char* key : {"files", "prepare"}) {
+    if (reader.has(key))
+      reader.fail(key, "an upgrade keeps the node's folder; set this key in 'config' itself");
+  }
+  const Program changes = read_optional_program(reader);
+  Upgrade upgrade{node.program, node.packages};
+  if (!changes.commands.empty()) upgrade.program.commands = changes.commands;
+  for (const auto& variable : changes.environment) upgrade.program.environment.push_back(variable);
+  if (const auto packages = reader.take("packages")) upgrade.packages = read_packages(packages);
+  reader.finish();
+  return upgrade;
+}
+
 // Reads all keys, and keeps those that are the same for all nodes in `settings`.
 NodeSettings read_node_settings(Reader& config, std::uint32_t number, std::uint32_t nodes,
                                 Settings& settings) {
@@ -195,6 +213,10 @@ NodeSettings read_node_settings(Reader& config, std::uint32_t number, std::uint3
     if (number == 1) node.program.once.push_back(read_command_line(item));
   }
   node.packages = read_packages(config.take("packages"));
+  for (const auto& [name, line] : config.object("tasks").value().members())
+    node.program.tasks[name] = read_command_line(line);
+  for (const Value& item : one_or_many(config.take("upgrade")))
+    node.upgrades.push_back(read_upgrade(item, node));
   node.ready = config.string("ready", "");
   node.fail_on_log = read_log_patterns(config.take("fail_on_log"));
   node.allow_in_log = read_log_patterns(config.take("allow_in_log"));
@@ -270,6 +292,9 @@ void check_program(const Value& value, const Scenario& scenario, const Settings&
     for (const Value& line : one_or_many(reader.take("once"))) lines.push_back(line);
   }
   if (const auto command = reader.take("command")) lines.push_back(*command);
+  for (const auto& [name, line] : reader.object("tasks").value().members()) lines.push_back(line);
+  for (const Value& upgrade : one_or_many(reader.take("upgrade")))
+    check_program(upgrade, scenario, settings, self);
   for (const Value& line : lines)
     guarded(line, [&] { (void)expand(read_command_line(line), settings, self, places); });
   for (const auto& member : reader.object("env").value().members()) {
@@ -307,9 +332,9 @@ void refuse_unsupported(Reader& top, const Scenario& scenario) {
     for (const FaultTraits& kind : fault_table()) {
       const char* const why =
           kind.family == FaultTraits::Family::byzantine ? "whose messages are opaque"
-          : kind.family == FaultTraits::Family::damage  ? "whose disks keep data intact"
+          : kind.family == FaultTraits::Family::damage  ? "whose disks hold files, not records"
                                                         : nullptr;
-      if (why == nullptr) continue;
+      if (why == nullptr || find_server_spec(kind.key) != nullptr) continue;
       if (const auto value = fault.object().take(std::string(kind.key))) refuse(*value, why);
     }
   }
@@ -343,9 +368,10 @@ Hosts hosts_of(const Scenario& scenario, const Settings& settings) {
 }
 
 std::vector<std::string> node_keys() {
-  return {"command",      "commands", "prepare",       "files",      "env",         "ports",
-          "packages",     "ready",    "start_timeout", "cpu_limit",  "preempt",     "root",
-          "strict_names", "on_exit",  "patch_go",      "host_names", "fail_on_log", "allow_in_log"};
+  return {"command",    "commands",    "prepare",      "files",         "env",
+          "ports",      "packages",    "ready",        "start_timeout", "cpu_limit",
+          "preempt",    "root",        "strict_names", "on_exit",       "patch_go",
+          "host_names", "fail_on_log", "allow_in_log", "tasks",         "upgrade"};
 }
 
 Program read_program(Reader& reader, std::uint32_t /*nodes*/) {
@@ -374,6 +400,7 @@ void check_scenario(const Value& top, const Scenario& scenario) {
       check_program(config, scenario, settings, NodeId(number));
     });
   }
+  check_server_faults(top, scenario, settings);
   if (settings.has_start_up && !scenario.down.empty())
     reader.fail("down",
                 "the phase of start-up starts every node; use a fault at 0 s, or leave out 'once', "

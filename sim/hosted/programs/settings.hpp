@@ -45,6 +45,13 @@ struct Program {
   std::vector<CommandLine> once;      // of n1: run one after the other when all servers are ready
   std::vector<FileSpec> files;
   std::vector<std::pair<std::string, std::string>> environment;
+  std::map<std::string, CommandLine> tasks = {};  // of a node, for the fault `run`
+};
+
+// What a node runs after the fault `upgrade`.
+struct Upgrade {
+  Program program;
+  std::vector<std::string> packages;
 };
 
 struct Port {
@@ -66,6 +73,7 @@ struct NodeSettings {
   Ratio preemption;
   bool root = false, strict_names = false;
   bool patches_go = true;
+  std::vector<Upgrade> upgrades;  // in the order in which the node takes them
 };
 
 // The time between two rounds of faults, in which the workload rests and the final reads are made.

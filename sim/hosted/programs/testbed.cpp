@@ -6,12 +6,14 @@
 
 #include "core/text/to_text.hpp"
 #include "sim/check/first_contents.hpp"
+#include "sim/hosted/programs/fault_verdict.hpp"
 #include "sim/hosted/programs/rounds.hpp"
 #include "sim/hosted/programs/server_checks.hpp"
 #include "sim/hosted/programs/start_up.hpp"
 #include "sim/hosted/supervisor/host.hpp"
 #include "sim/world/disk.hpp"
 #include "sim/world/ending.hpp"
+#include "sim/world/faults/server_specs.hpp"
 #include "sim/world/step/run_state.hpp"
 
 namespace lockstep::sim::programs {
@@ -195,7 +197,8 @@ std::vector<NodeDamage> Testbed::damage_of_nodes() {
     const Computer& computer = servers_[node].computer();
     nodes.push_back(
         {.is_paused = simulator().is_paused(node),
-         .has_faulty_disk = disk.full || disk.fails,
+         .has_faulty_disk =
+             disk.full || disk.fails || state().faults.is(node, condition::failing_write),
          .has_met_failed_sync = computer.is_running() && computer.has_met_failed_sync()});
   }
   return nodes;
@@ -224,6 +227,7 @@ void Testbed::judge(Outcome& outcome) {
   RunState& state = this->state();
   cluster_.show_machines(state.steps, true);
   for (Server& server : servers_) server.computer().finish_log();
+  for (Server& server : servers_) server.abandon_maintenance("the end of the run");
   if (recorder_.has_news()) recorder_.flush(++state.steps, state.now);
   recorder_.output_checks().judge(*cluster_.site, outcome);
   recorder_.announce_conditions();
@@ -241,6 +245,7 @@ void Testbed::judge(Outcome& outcome) {
   std::vector<Violation> violations;
   clients_->judge(history, calm_since_ ? healthy_since_ : state.now, state.now, options_,
                   violations, outcome);
+  excuse_damage(servers_, scenario_, violations, outcome);
   state.collect(violations);
   client_checks_ = outcome.checks;
 }
@@ -265,6 +270,7 @@ void Testbed::amend(Outcome& outcome) const {
   }
   list_server_checks(servers_, settings_, calm_since_.has_value(), outcome);
   recorder_.output_checks().list(settings_, outcome.checks);
+  report_server_faults(servers_, outcome);
   recorder_.add_remarks(outcome.remarks);
   if (!recorder_.unmodelled_predicates().empty()) {
     outcome.checks.skipped("the effect of unmodelled behaviour",

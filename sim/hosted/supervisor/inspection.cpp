@@ -11,7 +11,7 @@ void set_hooks(Process& program, Hooks hooks) {
   dynamic_cast<Supervisor&>(program).jobs().hooks = std::move(hooks);
 }
 
-std::vector<StoppedProcess> processes_of(Process& program) {
+std::vector<StoppedProcess> stopped_processes_of(Process& program) {
   Jobs& jobs = dynamic_cast<Supervisor&>(program).jobs();
   std::vector<StoppedProcess> processes;
   std::set<pid_t> seen;
@@ -23,7 +23,7 @@ std::vector<StoppedProcess> processes_of(Process& program) {
 }
 #else
 void set_hooks(Process&, Hooks) {}
-std::vector<StoppedProcess> processes_of(Process&) { return {}; }
+std::vector<StoppedProcess> stopped_processes_of(Process&) { return {}; }
 #endif
 
 }  // namespace lockstep::sim::supervisor

@@ -53,6 +53,6 @@ struct Hooks {
 
 // REQUIRES, for both: the program runs in virtual time, and is between two steps.
 void set_hooks(Process& program, Hooks hooks);
-[[nodiscard]] std::vector<StoppedProcess> processes_of(Process& program);
+[[nodiscard]] std::vector<StoppedProcess> stopped_processes_of(Process& program);
 
 }  // namespace lockstep::sim::supervisor

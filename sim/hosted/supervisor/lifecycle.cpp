@@ -47,6 +47,7 @@ void Lifecycle::on_clone(Thread& thread, bool is_vfork) {
   if (is_process) {
     jobs_.trap_signals.note_fork(thread.process_id, id);
     child.group->name = thread.group->name;
+    child.group->origin = thread.group->origin;
     child.group->vdso = thread.group->vdso;
     child.group->go_call_site = thread.group->go_call_site;
   } else {
@@ -143,6 +144,8 @@ void Lifecycle::note_death(Thread& thread, int status) {
   if (thread.group->is_guest) {
     jobs_.step.guest_ended = exit_text(status);
     jobs_.step.guest_succeeded = status == 0;
+    // The server may have exited while the guest ran.
+    if (std::ranges::none_of(jobs_.threads, &Thread::is_alive)) note_exit(0, jobs_.step);
     return;
   }
   // A wrapper may leave the real program running in the background.

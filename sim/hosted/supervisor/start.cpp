@@ -114,6 +114,7 @@ Supervisor::~Supervisor() { jobs_->lifecycle.kill_all(); }
 void Supervisor::start_guest(const std::vector<std::string>& arguments) {
   jobs_->starter.start_command(jobs_->command, arguments, true);
   jobs_->threads.back().group->is_guest = true;
+  jobs_->threads.back().group->origin.reset();
 }
 
 Step Supervisor::step(Instant now, std::string_view input) {
@@ -148,6 +149,7 @@ void Starter::start_command(Command command, const std::vector<std::string>& arg
   }
   Thread& first = jobs_.lifecycle.add_thread(id, id, 0);
   first.group->command = arguments.front().substr(arguments.front().rfind('/') + 1);
+  first.group->origin = std::make_shared<const std::vector<std::string>>(arguments);
   first.group->vdso = reinterpret_cast<Address>(jobs_.vdso.start());
   first.interrupt();
   jobs_.execution.await_stop(first);

@@ -11,6 +11,7 @@
 #include "core/text/to_text.hpp"
 #include "sim/program/fuzz/generation.hpp"
 #include "sim/scenario/draft.hpp"
+#include "sim/scenario/server_faults.hpp"
 #include "sim/scenario/units.hpp"
 
 namespace lockstep::sim {
@@ -55,7 +56,8 @@ void plan_crash_points(CampaignPlan& plan, Json calm,
   const FuzzLimits& limits = model.written();
   CrashPoints all{std::move(calm), limits.from.value_or(Duration()), start_up, first_write, {}, {}};
   for (const FaultTraits& kind : fault_table()) {
-    if (kind.family == FaultTraits::Family::crash && model.allows(kind.key))
+    if (kind.family == FaultTraits::Family::crash && !destroys_data(FaultType(kind)) &&
+        model.allows(kind.key))
       all.kinds.emplace_back(kind.key);
   }
   for (const auto& [node, instants] : times) {

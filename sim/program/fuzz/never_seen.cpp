@@ -12,6 +12,7 @@
 #include "sim/scenario/adversary.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/rounds.hpp"
+#include "sim/scenario/server_faults.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 
 namespace lockstep::sim {
@@ -30,6 +31,7 @@ std::vector<std::string> own_conditions(const Protocol& protocol) {
   if (protocol.format.definition) return protocol.format.definition->description().coverage;
   std::vector<std::string> names = protocol.format.witnesses;
   for (const std::string& name : with_those_of_the_world({}, true)) std::erase(names, name);
+  for (const FaultTraits& kind : server_fault_table()) std::erase(names, kind.sign);
   if (!protocol.attacks) return names;
   for (const Unreachable& known : protocol.attacks->unreachable) std::erase(names, known.witness);
   return names;

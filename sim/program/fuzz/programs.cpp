@@ -127,8 +127,16 @@ void find_start_of_service(CampaignPlan& plan) {
   if (subject.has_phases &&
       !has_any(base, {"/config/times_from", "/fuzz/from", "/fuzz/until", "/down"}))
     base["config"]["times_from"] = "ready";
+  // A value that --set fixes is not varied.
+  for (const auto& [path, value] : plan.set_in_base) {
+    for (const std::string key : {"keys", "clients", "rate"}) {
+      if (base.contains("fuzz") && (path == "workload" || path == "workload." + key))
+        base["fuzz"].erase(key);
+    }
+  }
   Json calm = ProgramScenarios(base, plan.programs).draw(1, plan.budget);
   calm["faults"] = with_only_late_starts(base)["faults"];
+  if (base.contains("workload")) calm["workload"] = base["workload"];
   const Scenario scenario = read_generated(plan.programs, calm);
   const NotesInterrupts notes;
   WorkerPool pool([&](const std::string&) { return observe_calm_run(scenario).dump(); }, 1,

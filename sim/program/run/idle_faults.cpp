@@ -13,7 +13,9 @@
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/formats.hpp"
+#include "sim/scenario/program_files.hpp"
 #include "sim/scenario/rounds.hpp"
+#include "sim/scenario/server_faults.hpp"
 #include "sim/scenario/traitor_count.hpp"
 #include "sim/world/idle_remarks.hpp"
 
@@ -24,11 +26,15 @@ bool was_seen(const Outcome& outcome, std::string_view condition) {
   return std::ranges::count(outcome.witnesses, condition) > 0;
 }
 
+const FaultTraits& traits_in(const Scenario& scenario, const std::string& kind) {
+  return runs_programs(*scenario.format) ? traits_for_servers(kind) : fault_traits(kind);
+}
+
 // Why the faults of this kind changed nothing although they struck. Empty if they may have.
 std::string_view why_void(const Scenario& scenario, const Outcome& outcome,
                           const std::string& kind) {
   if (!outcome.messages) return {};  // real nodes do not show every effect
-  const FaultTraits& traits = fault_traits(kind);
+  const FaultTraits& traits = traits_in(scenario, kind);
   if (!traits.sign.empty()) return was_seen(outcome, traits.sign) ? "" : traits.why_idle;
   if (kind == "slow_disk" && !scenario.format->has_records) return "the protocol stores nothing";
   if (kind == "clock" && !was_seen(outcome, "clock_jumped") && !was_seen(outcome, "clock_drifted"))
@@ -41,7 +47,7 @@ std::string_view why_void(const Scenario& scenario, const Outcome& outcome,
 
 struct ListedFaults {
   std::vector<std::size_t> places;
-  bool needs_running_node = false;
+  bool needs_running_node = false, is_server_order = false;
 };
 
 std::map<std::string, ListedFaults> faults_by_kind(const Scenario& scenario) {
@@ -53,6 +59,9 @@ std::map<std::string, ListedFaults> faults_by_kind(const Scenario& scenario) {
     if (corrupts_nobody(fault.action)) continue;
     ListedFaults& listed = kinds[key_of(fault.action)];
     listed.places.push_back(i);
+    const auto* const tell = std::get_if<Tell>(&fault.action);
+    // A server itself says when it could not carry out an order.
+    listed.is_server_order = tell != nullptr && ServerOrder::of_verb(tell->verb);
     listed.needs_running_node = std::holds_alternative<Crash>(fault.action) ||
                                 std::holds_alternative<Pause>(fault.action) ||
                                 std::holds_alternative<Tell>(fault.action);
@@ -109,7 +118,8 @@ void note_idle_faults(const Scenario& scenario, Outcome& outcome) {
   for (const auto& [kind, listed] : faults_by_kind(scenario)) {
     // A node that is down meets a lasting fault only if it is restarted.
     const bool needs_running_node = listed.needs_running_node || !was_seen(outcome, "restarted");
-    const std::uint64_t hits = hits_of(outcome, kind, needs_running_node && kind != "wipe");
+    const std::uint64_t hits =
+        hits_of(outcome, kind, needs_running_node && kind != "wipe" && !listed.is_server_order);
     const std::string_view cause = hits == 0 ? "" : why_void(scenario, outcome, kind);
     const std::size_t count = listed.places.size();
     if (hits >= count && cause.empty()) continue;

@@ -9,6 +9,8 @@
 #include "sim/scenario/draft.hpp"
 #include "sim/scenario/generated.hpp"
 #include "sim/search/fuzz/fault_model.hpp"
+#include "sim/search/fuzz/server_campaign.hpp"
+#include "sim/world/faults/server_specs.hpp"
 #include "sim/world/random_faults/dice.hpp"
 #include "sim/world/registry.hpp"
 #include "sim/world/subject.hpp"
@@ -71,10 +73,13 @@ FaultWindow fault_window_of(const Scenario& scenario, const FuzzLimits& limits, 
 
 class ProgramFaults {
  public:
-  ProgramFaults(const Scenario& scenario, const FuzzLimits& limits, FaultWindow window,
-                std::uint64_t seed, Dice& dice)
+  // `disks_left` counts the disks whose data the run may still destroy.
+  ProgramFaults(const Scenario& scenario, const FuzzLimits& limits, const ServerFuzzing& of_servers,
+                FaultWindow window, std::uint64_t seed, Dice& dice, std::uint32_t& disks_left)
       : scenario_(scenario),
         limits_(limits),
+        of_servers_(of_servers),
+        disks_left_(disks_left),
         window_(window),
         dice_(dice),
         long_quarters_(dice.pick({0U, 1U, 2U, 4U})) {
@@ -89,8 +94,8 @@ class ProgramFaults {
     for (std::uint32_t count = 0; count < most_program_faults; ++count) {
       const FaultType kind = count == 0 ? kinds_.front() : dice_.pick(kinds_);
       // The end of the run ends every fault, but does not carry out a sequel.
-      const bool may_overrun = window_.until == window_.end_of_round && kind != FaultType::clock &&
-                               kind != FaultType::full_disk && kind != FaultType::fail_sync;
+      const bool may_overrun =
+          window_.until == window_.end_of_round && kind != FaultType::clock && !outage_after(kind);
       const Duration left = window_.until - now - (may_overrun ? Duration(0) : wait + margin);
       if (left < span / 20) break;
       const Duration lasts = draw_length(left), slack = left - lasts;
@@ -99,32 +104,96 @@ class ProgramFaults {
       const bool is_last = slack < longest_gap && dice_.one_in(2);
       const Duration start =
           now + (is_last ? slack : uniform(Duration(0), std::min(slack, longest_gap)));
-      add(kind, start, wait, lasts, faults);
+      if (!destroys_data(kind) || disks_left_ > 0) {
+        DraftFault fault;
+        const TargetList who(
+            draw_time(draw_victims(kind->in_programs.hits_several), start, wait, kind, fault));
+        add(kind, std::move(fault), who, lasts, faults);
+      }
       const bool overlaps = dice_.one_in(4);
       now = overlaps ? start : start + lasts;
     }
   }
 
+  // One fault after the other. None waits for an event that may not come.
+  void add_in_turn(const std::vector<FaultType>& kinds, DraftFaults& faults) {
+    // A fault that must meet a message or a write gets more time.
+    const auto share = [](FaultType kind) {
+      using Family = FaultTraits::Family;
+      return kind->family == Family::network || kind->family == Family::disk ? 2 : 1;
+    };
+    std::int64_t shares = 0;
+    for (const FaultType kind : kinds) shares += share(kind);
+    const std::int64_t share_ms = (window_.until - window_.from).ns() / 1'000'000 / shares;
+    Duration start = window_.from;
+    for (const FaultType kind : kinds) {
+      const Duration slot = milliseconds(share_ms * share(kind));
+      const Duration lasts =
+          std::min(window_.longest, milliseconds(share_ms * share(kind) * 5 / 8));
+      DraftFault fault = DraftFault::at(start + uniform(Duration(0), slot / 8));
+      const std::string victim = sure_victim(kind);
+      if (kind == FaultType::partition && (scenario_.nodes > 1 || has_clients())) {
+        fault.set_action(kind, Parameters::separating(kind, Names{victim}, Names{"rest"}));
+        fault.set(FaultKey::length, lasts);
+        faults.push_back(std::move(fault));
+      } else {
+        add(kind, std::move(fault), victim, lasts, faults);
+      }
+      if (kind == FaultType::lose) faults.back().edit_parameters()["ratio"] = "1/2";
+      start = start + slot;
+    }
+  }
+
  private:
+  // The leader has traffic and writes. But after a fault that ended it, there may be none.
+  [[nodiscard]] std::string sure_victim(FaultType kind) {
+    if (scenario_.nodes == 1) return "n1";
+    const bool allows_any = lists(limits_.targets, "all");
+    if (!needs_only_a_machine(kind) && (allows_any || lists(limits_.targets, "leader")))
+      return "leader";
+    if (allows_any) return some_nodes(1).get<std::string>();
+    const auto is_node = [](const std::string& target) { return target[0] == 'n'; };
+    const auto node = std::ranges::find_if(limits_.targets, is_node);
+    return node != limits_.targets.end() ? *node : limits_.targets.front();
+  }
+
+  // After a full disk or a failed write, a correct server may refuse writes until its operator
+  // restarts it. Only a power failure shows what a failed sync has dropped.
+  [[nodiscard]] static std::optional<FaultType> outage_after(FaultType kind) {
+    if (kind == FaultType::fail_sync) return FaultType::crash;
+    if (kind == FaultType::full_disk || kind->key == "fail_write") return FaultType::kill;
+    return std::nullopt;
+  }
+
+  Parameters draw_server_option(FaultType kind, const TargetList& who) {
+    const std::string_view option = option_of_server_fault(kind->key);
+    const std::vector<std::string> none;
+    const std::vector<std::string>& values = option == "task"   ? of_servers_.tasks
+                                             : option == "name" ? of_servers_.processes
+                                             : option == "file" ? of_servers_.files
+                                                                : none;
+    if (values.empty()) return Parameters::only(who);
+    return Parameters().who(who).with(option, dice_.pick(values));
+  }
+
   [[nodiscard]] static bool lists(const std::vector<std::string>& list, std::string_view name) {
     return std::find(list.begin(), list.end(), name) != list.end();
   }
 
   // The seed itself chooses the first kind, so that even a short campaign tries every kind.
   void choose_kinds(std::uint64_t seed) {
-    std::vector<FaultType> allowed, turns;
+    const std::vector<FaultType> allowed = kinds_by_turn(limits_.faults);
+    std::vector<FaultType> turns;
     std::uint32_t rounds = 0;
-    for (const FaultTraits& kind : fault_table()) {
-      if (lists(limits_.faults, kind.key)) allowed.emplace_back(kind);
-      rounds = std::max(rounds, kind.in_programs.weight);
-    }
-    std::ranges::sort(allowed, {}, [](FaultType kind) { return kind->in_programs.turn; });
+    for (const FaultType kind : allowed) rounds = std::max(rounds, kind->in_programs.weight);
     for (std::uint32_t round = 0; round < rounds; ++round) {
       for (const FaultType kind : allowed) {
         if (kind->in_programs.weight > round) turns.push_back(kind);
       }
     }
-    kinds_.push_back(turns[(seed - 1) % turns.size()]);
+    // Crash points take every second seed, so the other seeds must not always get the same turns.
+    const bool shifts = subject_of(*scenario_.format).shows_system_calls && turns.size() % 2 == 0;
+    kinds_.push_back(turns[(seed - 1 + (shifts ? (seed - 1) / turns.size() : 0)) % turns.size()]);
     for (std::uint32_t more = dice_.pick({0U, 1U, 1U, 2U, 4U}); more > 0; --more)
       kinds_.push_back(dice_.pick(turns));
   }
@@ -240,10 +309,10 @@ class ProgramFaults {
     return sequel;
   }
 
-  void add(FaultType kind, Duration start, Duration wait, Duration lasts, DraftFaults& faults) {
-    DraftFault fault;
-    const TargetList who(
-        draw_time(draw_victims(kind->in_programs.hits_several), start, wait, kind, fault));
+  void add(FaultType kind, DraftFault fault, const TargetList& who, Duration lasts,
+           DraftFaults& faults) {
+    const FaultSpec* const of_server = find_server_spec(kind->key);
+    if (destroys_data(kind)) --disks_left_;
     if (kind == FaultType::clock) return add_clock_jump(std::move(fault), who, lasts, faults);
     if (kind == FaultType::partition) {
       draw_cut(who.json().get<std::string>(), fault);
@@ -256,17 +325,16 @@ class ProgramFaults {
     } else if (kind == FaultType::slow_disk) {
       fault.set_action(kind,
                        Parameters().who(who).latency(dice_.duration(milliseconds(10), seconds(1))));
+    } else if (of_server != nullptr) {
+      fault.set_action(kind->key, draw_server_option(kind, who));
     } else {
       fault.set_action(kind, Parameters::only(who));
     }
-    fault.set(FaultKey::length, lasts);
+    if (of_server == nullptr || of_server->lasts != Lasts::no) fault.set(FaultKey::length, lasts);
     faults.push_back(std::move(fault));
-    // After a full disk, a correct server may refuse writes until its operator restarts it. Only a
-    // power failure shows what a failed sync has dropped.
-    if (kind != FaultType::full_disk && kind != FaultType::fail_sync) return;
-    const FaultType outage = kind == FaultType::full_disk ? FaultType::kill : FaultType::crash;
-    if (!lists(limits_.faults, outage->key)) return;
-    faults.push_back(sequel_after(lasts + milliseconds(1), outage, Parameters::only("it")));
+    const std::optional<FaultType> outage = outage_after(kind);
+    if (!outage || !lists(limits_.faults, (*outage)->key)) return;
+    faults.push_back(sequel_after(lasts + milliseconds(1), *outage, Parameters::only("it")));
     faults.back().set(FaultKey::length, milliseconds(10));
   }
 
@@ -282,6 +350,8 @@ class ProgramFaults {
 
   const Scenario& scenario_;
   const FuzzLimits& limits_;
+  const ServerFuzzing& of_servers_;
+  std::uint32_t& disks_left_;
   const FaultWindow window_;
   Dice& dice_;
   const std::uint32_t long_quarters_;  // the share of long faults in this run
@@ -311,7 +381,8 @@ Json without_particulars(Json scenario) {
 ProgramScenarios::ProgramScenarios(const Json& base, const std::string& file)
     : base_(with_only_late_starts(without_particulars(base))),
       parsed_(read_generated(file, base_)),
-      limits_(fuzz_limits_of(FaultModel(protocol_named(parsed_.protocol), base, file), parsed_)) {}
+      limits_(fuzz_limits_of(FaultModel(protocol_named(parsed_.protocol), base, file), parsed_)),
+      of_servers_(server_fuzzing_of(base, parsed_, limits_)) {}
 
 Json ProgramScenarios::draw(std::uint64_t seed, Budget budget) const {
   Dice dice(mix_seed(seed, 0x70726F67));
@@ -325,11 +396,22 @@ Json ProgramScenarios::draw(std::uint64_t seed, Budget budget) const {
   if (subject_of(base_).shows_system_calls &&
       !scenario.contains(Json::json_pointer("/disk/latency")))
     scenario["disk"]["latency"] = latency;
+  const std::vector<FaultType> tour = subject_of(base_).shows_system_calls
+                                          ? tour_of_seed(seed, limits_.faults)
+                                          : std::vector<FaultType>();
+  Scenario varied = parsed_;
+  vary_workload(of_servers_, seed, !tour.empty(), scenario, varied.workload);
+  std::uint32_t disks_left = std::max((parsed_.nodes - 1) / 2, 1U);
   const auto rounds = rounds_of(base_, parsed_.duration);
   std::uint64_t turn = (seed - 1) * rounds.size();
   for (const auto& [start, end] : rounds) {
     const FaultWindow window = fault_window_of(parsed_, limits_, start, end);
-    ProgramFaults(parsed_, limits_, window, ++turn, dice).add_to(draft.faults);
+    ProgramFaults faults(varied, limits_, of_servers_, window, ++turn, dice, disks_left);
+    if (start == rounds.front().first && !tour.empty()) {
+      faults.add_in_turn(tour, draft.faults);
+    } else {
+      faults.add_to(draft.faults);
+    }
   }
   if (budget == Budget::none && scenario.contains("expect"))
     scenario["expect"].erase("recovers_within");
@@ -340,7 +422,11 @@ std::string forbidden_fault(const Json& scenario, const Json& base) {
   const Protocol& protocol = protocol_named(base.value("protocol", ""));
   const Json only_kinds{{"fuzz", {{"faults", FaultModel(protocol, base).kinds()}}}};
   const auto excesses = FaultModel(protocol, only_kinds).excesses(scenario, faults_in(scenario));
-  for (const std::string& kind : faults_of_programs(protocol.format)) {
+  std::vector<std::string> kinds = faults_of_programs(protocol.format);
+  if (subject_of(protocol.format).shows_system_calls) {
+    for (std::string& kind : optional_server_faults()) kinds.push_back(std::move(kind));
+  }
+  for (const std::string& kind : kinds) {
     if (excesses.contains(kind)) return kind;
   }
   return {};

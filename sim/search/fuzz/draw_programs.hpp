@@ -2,7 +2,8 @@
 //
 // Such a run takes seconds, so each gets several faults, and most of them wait for a sync or a
 // reply, or hit the busiest node. A run uses only a few kinds of fault (swarm testing), and
-// consecutive seeds go through all kinds. No fault damages data that was synced.
+// consecutive seeds go through all kinds. Only a kind that `fuzz.faults` names damages data that
+// was synced, and only on a minority of the nodes.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +12,7 @@
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/fuzz_limits.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/scenario/server_faults.hpp"
 #include "sim/search/fuzz/draw.hpp"
 
 namespace lockstep::sim {
@@ -26,13 +28,15 @@ class ProgramScenarios {
  public:
   ProgramScenarios(const Json& base, const std::string& file);
 
-  // `base` with another seed and other faults. Fails if the scenario leaves no time for faults.
+  // `base` with another seed, other faults, and a workload from the ranges in `fuzz`. Fails if the
+  // scenario leaves no time for faults.
   [[nodiscard]] Json draw(std::uint64_t seed, Budget budget) const;
 
  private:
   Json base_;
   Scenario parsed_;
   FuzzLimits limits_;
+  ServerFuzzing of_servers_;
 };
 
 // A kind of fault in `scenario` that the key `fuzz` of `base` does not allow; empty if none.

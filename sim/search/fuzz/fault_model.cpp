@@ -10,9 +10,12 @@
 #include "sim/scenario/fault_bound.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/scenario/protocol_description.hpp"
+#include "sim/scenario/server_faults.hpp"
 #include "sim/search/fuzz/declared_limits.hpp"
+#include "sim/world/faults/server_specs.hpp"
 #include "sim/world/random_faults/draw_adversary.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
+#include "sim/world/subject.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -36,6 +39,10 @@ std::string key_text(FaultType type) { return std::string(type->key); }
 const Json& list_under(const Json& scenario, const char* key) {
   static const Json none = Json::array();
   return scenario.contains(key) ? scenario[key] : none;
+}
+
+const FaultSpec* server_spec_of(const DraftFault& fault, const ProtocolFormat& format) {
+  return subject_of(format).shows_system_calls ? find_server_spec(fault.name()) : nullptr;
 }
 
 bool declares_forged_senders(const ProtocolFormat& format) {
@@ -121,6 +128,7 @@ bool FaultModel::has_window() const {
 }
 
 bool FaultModel::disturbs(const DraftFault& fault) const {
+  if (server_spec_of(fault, declared_.format) != nullptr) return true;
   const FaultSpec* const spec = find_fault_spec(fault.name());
   if (spec != nullptr && !fault.type()->disturbs()) return false;
   const bool may_be_request = spec == nullptr ? is_fired_timer(fault) : spec->yields_to_request;
@@ -136,6 +144,8 @@ FaultType FaultModel::kind_of(const DraftFault& fault) const {
         fault.is(FaultType::stall_disk) && fault.has(FaultKey::length) && !allows(fault.type());
     return is_slow_write && allows(FaultType::slow_disk) ? FaultType::slow_disk : fault.type();
   }
+  if (server_spec_of(fault, declared_.format) != nullptr)
+    return FaultType(traits_for_servers(fault.name()));
   if (fault.type()->is_cut) return FaultType::partition;
   return fault.parameters().contains("torn") ? FaultType::torn : fault.type();
 }
@@ -160,7 +170,8 @@ bool FaultModel::is_in_window(const DraftFault& fault, Strikes strikes) const {
   if (!written_.until && !written_.longest) return true;
   if (fault.parameters().contains("again")) return false;
   // A crash of a node that must not restart cannot end, so only its start counts.
-  const FaultSpec* const spec = find_fault_spec(fault.name());
+  const FaultSpec* spec = server_spec_of(fault, declared_.format);
+  if (spec == nullptr) spec = find_fault_spec(fault.name());
   const bool is_instant = is_fired_timer(fault) || (spec != nullptr && spec->lasts == Lasts::no) ||
                           (fault.is(FaultType::clock) && !fault.parameters().contains("drift")) ||
                           (fault.is(FaultType::crash) && !allows(FaultType::restart));

@@ -1,5 +1,7 @@
 // Disks are slow, full, stuck or wrong. What is on them is found out at a start.
+#include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parse_targets.hpp"
+#include "sim/scenario/program_files.hpp"
 #include "sim/world/faults/conditions.hpp"
 #include "sim/world/faults/processes.hpp"
 #include "sim/world/random_faults/harms.hpp"
@@ -68,6 +70,12 @@ Hold fail_sync(const Fault& fault, FaultInjector& faults, const std::vector<Endp
     });
   }
   return next_write(faults, "fail_sync", "fails", condition::down, who[0]);
+}
+
+// A server's disk has files in place of records (server_specs.hpp).
+FaultAction read_flip(const Value& value, const ParseContext& context) {
+  if (runs_programs(context.format)) return read_tell("flip", value, context);
+  return read_disk_fault<DiskFault::Kind::flip>(value, context);
 }
 
 Hold flip(const Fault&, FaultInjector& faults, const std::vector<EndpointSet>& who) {
@@ -248,7 +256,7 @@ constinit const FaultSpec DiskFault::specs[] = {
                    .survivable = always},
      .draw = draw_nodes},
     {.key = "flip",
-     .read = read_disk_fault<Kind::flip>,
+     .read = read_flip,
      .lasts = Lasts::no,
      .needs_disk = true,
      .strike = flip,

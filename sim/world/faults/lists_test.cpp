@@ -11,6 +11,8 @@
 
 #include "sim/scenario/fault_spec.hpp"
 #include "sim/scenario/fault_traits.hpp"
+#include "sim/scenario/server_faults.hpp"
+#include "sim/world/faults/server_specs.hpp"
 #include "sim/world/registry.hpp"
 
 namespace lockstep::sim {
@@ -129,9 +131,30 @@ TEST_CASE("each default fault of programs has a weight and a turn of its own") {
   std::set<std::uint32_t> turns;
   for (const FaultTraits& row : fault_table()) {
     CAPTURE(row.key);
-    const bool is_given = (row.given_to & (FaultTraits::servers | FaultTraits::maelstrom)) != 0;
-    CHECK((row.in_programs.weight > 0) == is_given);
-    if (is_given) CHECK(turns.insert(row.in_programs.turn).second);
+    if ((row.given_to & (FaultTraits::servers | FaultTraits::maelstrom)) == 0) continue;
+    CHECK(row.in_programs.weight > 0);
+    CHECK(turns.insert(row.in_programs.turn).second);
+  }
+  for (const std::string& key : optional_server_faults())
+    CHECK(turns.insert(traits_for_servers(key).in_programs.turn).second);
+  for (const FaultTraits& row : fault_table())
+    CHECK((row.in_programs.weight > 0) == turns.contains(row.in_programs.turn));
+}
+
+TEST_CASE("each fault of servers has a spec, a sign, a row in the manual and a key in the schema") {
+  const Keys documented = first_column("docs/reference/programs.md", "\n## Faults", "\n### ");
+  const std::string schema = Json::parse(text_of_file("scenarios/scenario.schema.json"))
+                                 .at(Json::json_pointer("/definitions/programs_fault"))
+                                 .dump();
+  for (const FaultTraits& row : server_fault_table()) {
+    const std::string key(row.key);
+    CAPTURE(key);
+    CHECK(find_server_spec(key) != nullptr);
+    CHECK_FALSE(row.sign.empty());
+    CHECK_FALSE(row.why_idle.empty());
+    CHECK(documented.contains(key));
+    CHECK(schema.find('"' + key + '"') != std::string::npos);
+    CHECK_FALSE(fault_traits(key).disturbs());  // as a request of a user's protocol
   }
 }
 

@@ -6,6 +6,8 @@
 #include "sim/world/faults/conditions.hpp"
 #include "sim/world/faults/connected.hpp"
 #include "sim/world/faults/killed.hpp"
+#include "sim/world/faults/server_processes.hpp"
+#include "sim/world/faults/server_specs.hpp"
 #include "sim/world/random_faults/stage.hpp"
 #include "sim/world/registry.hpp"
 #include "sim/world/trace/stored_texts.hpp"
@@ -86,21 +88,6 @@ FaultAction read_crash(const Value& value, const ParseContext& context) {
   return crash;
 }
 
-Hold kill_processes(const Fault&, FaultInjector& faults, const std::vector<EndpointSet>& who) {
-  Hold hold{.condition = &condition::killed};
-  for (const auto node : who[0]) {
-    if (!faults.world().is_up(node)) continue;
-    faults.relieve(node, paused);
-    faults.put(node, condition::killed);
-    faults.world().order(node, std::string(kill_verb));
-    hold.who.push_back(node);
-  }
-  if (hold.who.empty()) return hold;
-  faults.saw("killed");
-  faults.tell("kill", "killed " + faults.names({hold.who}), hold.who);
-  return hold;
-}
-
 // Of the write under way a part is there, or nothing.
 Json draw_crash(Dice& dice, const Stage& stage) {
   Json crash = draw_bare_crash(dice, stage);
@@ -151,6 +138,26 @@ EndpointSet largest_running_group(FaultInjector& faults, EndpointSet nodes) {
     if (group.size() > largest.size()) largest = std::move(group);
   }
   return largest;
+}
+
+void hold_server(FaultInjector& faults, std::uint32_t node) {
+  faults.relieve(node, paused);
+  faults.put(node, condition::killed);
+}
+
+Hold kill_processes(const Fault&, FaultInjector& faults, const std::vector<EndpointSet>& who) {
+  Hold hold{.condition = &condition::killed};
+  for (const auto node : who[0]) {
+    if (!faults.world().is_up(node)) continue;
+    hold_server(faults, node);
+    faults.forget(node, condition::spared);
+    faults.world().order(node, std::string(kill_verb));
+    hold.who.push_back(node);
+  }
+  if (hold.who.empty()) return hold;
+  faults.saw("killed");
+  faults.tell("kill", "killed " + faults.names({hold.who}), hold.who);
+  return hold;
 }
 
 void restart_held(FaultInjector& faults, const Hold& hold) { restart(faults, faults.still(hold)); }

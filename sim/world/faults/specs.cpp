@@ -4,13 +4,19 @@
 #include "sim/scenario/fault_spec.hpp"
 #include "sim/scenario/faults.hpp"
 #include "sim/scenario/program_files.hpp"
+#include "sim/scenario/server_faults.hpp"
 #include "sim/world/faults/killed.hpp"
+#include "sim/world/faults/server_specs.hpp"
 
 namespace lockstep::sim {
 
 const FaultSpec& spec_of(const FaultAction& action) {
-  if (const auto* tell = std::get_if<Tell>(&action); tell != nullptr && tell->verb == kill_verb)
-    return kill_spec;
+  if (const auto* tell = std::get_if<Tell>(&action)) {
+    if (tell->verb == kill_verb) return kill_spec;
+    if (const auto order = ServerOrder::of_verb(tell->verb)) {
+      if (const FaultSpec* const spec = find_server_spec(order->key)) return *spec;
+    }
+  }
   return std::visit(
       []<class Action>(const Action& a) -> const FaultSpec& {
         if constexpr (requires { Action::specs; }) {

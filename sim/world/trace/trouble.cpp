@@ -1,6 +1,7 @@
 #include "sim/world/trace/trouble.hpp"
 
 #include <map>
+#include <set>
 #include <utility>
 
 #include "sim/scenario/fault_spec.hpp"
@@ -17,7 +18,10 @@ class TroubleReader {
       begin(Trouble::Kind::down, NodeId{n}, Instant(), Trouble::no_line);
   }
 
-  void step(const TracedStep& step) { end(Trouble::Kind::down, step.node, step.at); }
+  // The machine of a killed server still takes steps.
+  void step(const TracedStep& step) {
+    if (!killed_.contains(step.node)) end(Trouble::Kind::down, step.node, step.at);
+  }
 
   void fault(const TracedFault& fault, std::size_t line) {
     if (fault.cut_links != cut_) {
@@ -30,6 +34,8 @@ class TroubleReader {
         end(Trouble::Kind::paused, node, fault.at);
         begin(Trouble::Kind::down, node, fault.at, line);
       }
+      if (fault.kind == "kill") killed_.insert(node);
+      if (fault.kind == "restart") killed_.erase(node);
       if (fault.kind == "restart") end(Trouble::Kind::down, node, fault.at);
       if (fault.kind == "pause") begin(Trouble::Kind::paused, node, fault.at, line);
       if (fault.kind == "resume") end(Trouble::Kind::paused, node, fault.at);
@@ -60,6 +66,7 @@ class TroubleReader {
   }
 
   std::vector<Trouble> found_;
+  std::set<NodeId> killed_;
   std::map<Key, std::size_t> open_;
   std::vector<std::pair<NodeId, NodeId>> cut_;
 };

@@ -160,6 +160,9 @@ bool FileCalls::put(Call& call, int descriptor, File& file, std::optional<off_t>
   if (!is_writable(flags)) return answer(call, -EBADF);
   if (size == 0) return answer(call, 0);
   if (waits_at_crash_point(call, &file)) return true;
+  if (const auto& fails = disk_.settings.fails_write;
+      fails && !file.in_memory && fails(tree_.label_of(file)))
+    return answer(call, -EIO);
   const FileContents contents = tree_.open(file);
   const off_t start = (flags & O_APPEND) != 0 ? contents.size()
                       : offset                ? *offset

@@ -62,6 +62,8 @@ struct DiskSettings {
   // path has a number.
   std::string captured_path = {};
   std::function<void(std::uint64_t opening, std::string_view bytes)> on_capture = {};
+  // Called before each write, with the path as in DiskEvent. If it returns true, the write fails.
+  std::function<bool(const std::string& path)> fails_write = {};
 };
 
 struct DiskEvent {
