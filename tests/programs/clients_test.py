@@ -180,6 +180,10 @@ def programs(cases):
     own = careless("waits", operations=["count"], rules=["too many"])
     cases.ends("own rules remember across restarts", cases.run("none", own, mix={"count": 1}, operations=4, **few),
                "violated", "too many: c1 reports", "4 calls")
+    ignored = cases.program.run("fuzz", "case.json", "--ignore", "too many", "--seeds", "1..1", "--twice", 0,
+                                "--shrink-seconds", 0, cwd=cases.folder)
+    cases.checks.that(ignored.code != 64 and "ignored: too many" in ignored.out and "c1 reports" not in ignored.out,
+                      "a campaign can ignore an own rule", ignored.out + ignored.err)
 
 
 def models(cases):

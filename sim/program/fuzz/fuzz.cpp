@@ -35,6 +35,7 @@
 #include "sim/program/fuzz/summary.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/program/words.hpp"
+#include "sim/scenario/generated.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/search/fuzz/pretty.hpp"
@@ -156,18 +157,22 @@ void note_flags_without_effect(const FuzzFlags& flags, Remarks& notes) {
 // Tries the settings on one scenario, so that a mistake in them does not become a finding.
 void add_settings(const FuzzFlags& flags, const ProtocolFormat& format, CampaignPlan& plan) {
   CampaignSettings& settings = plan.settings;
+  std::optional<Scenario> sample;  // its format also has the rules of a server's client
   if (plan.base || !settings.overrides.empty()) {
     CampaignPlan trial = plan;
     trial.settings.attempts = 300;
-    settings.ignored = drawn_scenario(trial, 1).value(Json::json_pointer("/expect/ignore"),
-                                                      std::vector<std::string>());
+    const Json drawn = drawn_scenario(trial, 1);
+    settings.ignored =
+        drawn.value(Json::json_pointer("/expect/ignore"), std::vector<std::string>());
+    if (!flags.ignored.empty()) sample = read_generated("seed-1", drawn);
   }
   for (const std::string& rule : flags.ignored) {
     if (rule == faulty_nodes_name && std::ranges::count(format.rules, rule) == 0) {
       plan.ignores_traitors = true;
       continue;
     }
-    if (const std::string why = why_not_ignorable(format, rule); !why.empty())
+    if (const std::string why = why_not_ignorable(sample ? *sample->format : format, rule);
+        !why.empty())
       throw BadUsage("--ignore: " + why);
     if (std::ranges::count(settings.ignored, rule) == 0) settings.ignored.push_back(rule);
   }
