@@ -68,7 +68,7 @@ std::string in_words(const HistoryOperation& operation) {
     text += (part.writes ? " write " : " read ") + part.key;
     if (part.writes || known) text += " " + as_quoted(part.value);
   }
-  if (!operation.key.empty()) text += " " + operation.key;
+  if (!operation.key.empty() && operation.parts.empty()) text += " " + operation.key;
   if (verb == "put" || verb == "append" || verb == "add" || verb == "remove")
     text += " " + as_quoted(operation.value);
   if (verb == "cas") {

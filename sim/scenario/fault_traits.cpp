@@ -225,7 +225,7 @@ constexpr FaultTraits of_servers[] = {
     {.key = "run",
      .family = Family::process,
      .sign = "task_succeeded",
-     .why_idle = "its task did not succeed",
+     .why_idle = "its task did not run, or failed",
      .in_programs = {.turn = 19, .weight = 3}},
     {.key = "truncate",
      .family = Family::damage,

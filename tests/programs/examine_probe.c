@@ -100,6 +100,7 @@ static void keep_handlers(void) {
 static void report_fault(int number) {
   fprintf(stderr, "error: report %c\n", 'a' + getpid() % 26);
   if (is("exits")) _exit(1);
+  if (is("hides")) _exit(0);
   if (is("aborts")) abort();
   signal(number, SIG_DFL);
   kill(getpid(), number);
@@ -179,7 +180,7 @@ int main(int count, char **words) {
     return 3;
   }
   if (is("files")) make_files();
-  if (is("raises") || is("exits") || is("aborts")) signal(SIGSEGV, report_fault);
+  if (is("raises") || is("exits") || is("hides") || is("aborts")) signal(SIGSEGV, report_fault);
   if (is("thread") || is("raises")) in_thread(apply_in_thread);
   if (is("child") && fork() != 0) pause();
   if (is("null_call")) no_function();

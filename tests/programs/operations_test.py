@@ -149,6 +149,7 @@ def refusals(cases: Cases) -> None:
     cases.that('"event":"requested"' in run.file("trace.ndjson") and "no effect" not in run.text, "it gets it",
                run.text)
     load = {"clients": 1, "rate": "5 /s"}
+    scripted = load | {"clients": 2, "script": [{"at": "1 s", "client": "c2", "get": "x"}]}
     for content, text in ((own | {"protocol": "raft"}, "applies only to unmodified servers"),
                           (own | {"protocol": "raft", "faults": [], "fuzz": {"keys": "1..2"}}, "unknown key"),
                           (scenario({**AT, "upgrade": "n1"}), "add 'upgrade' to 'config'"),
@@ -156,6 +157,9 @@ def refusals(cases: Cases) -> None:
                           (scenario({**AT, "kill_process": "n1"}), "has no duration"),
                           (scenario(fuzz={"rate": "9..3 /s"}), "expected a range"),
                           (scenario(fuzz={"keys": "1..3"}), "generates no load"),
+                          (scenario(fuzz={"keys": "1..3"}, workload=load | {"conflict_rate": "50%"}),
+                           "invalid with the value 1"),
+                          (scenario(fuzz={"clients": "1..2"}, workload=scripted), "invalid with the value 1"),
                           (scenario(fuzz={"faults": ["run"]}, workload=load), "add 'tasks' to 'config'"),
                           (scenario(fuzz={"faults": ["wipe"]}, workload=load), "may lose data by design")):
         (cases.folder / "case.json").write_text(json.dumps(content))
@@ -211,6 +215,7 @@ def shrinking(cases: Cases) -> None:
     shrunk = cases.command("shrink", "large.json", "--jobs", 1, "--json").json()
     left = json.loads((cases.folder / shrunk["file"]).read_text())["faults"]
     cases.equal(["upgrade" in fault for fault in left], [True], "the shrinker leaves only the upgrade", left)
+    cases.that("1 fault" in shrunk["size"] and "request" not in shrunk["size"], "which counts as a fault", shrunk)
 
 
 if __name__ == "__main__":

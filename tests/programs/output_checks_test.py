@@ -92,6 +92,11 @@ def faults(cases: Scripts) -> None:
              "violated", "server assertion: ")
     ends("and a full disk", play(f"sleep 0.3; {write(FAILS)}", SDK, faults=[{"at": "0.1 s", "full_disk": "n1"}]),
          "violated", "server assertion: ")
+    for config in ({}, SDK):
+        upgrade = {"command": ["/bin/sh", "-c", f"{write(FAILS)}; exec sleep 600"], "env": {VARIABLE: "new.jsonl"}}
+        ends("an upgrade may name the file", play("true", {**config, "upgrade": upgrade},
+                                                  faults=[{"at": "0.5 s", "upgrade": "n1", "for": "0.1 s"}]),
+             "violated", "server assertion: ")
     at_point = [{"when": "n1 reaches crash point 1", "kill": "it"}]
     ends("the file has no crash point", play(write(FAILS), SDK, faults=at_point), "violated", "server assertion: ",
          "was never triggered")

@@ -72,8 +72,13 @@ Computer::Computer(const Site& site, NodeId id, const Program* program)
     facts_.hosts.push_back({display_name(host), address});
   }
   DiskSettings disk{.files = std::move(launch_.files), .epoch = epoch_};
-  disk.captured_path = assertion_file_in(launch_.environment);
-  if (!disk.captured_path.empty()) site.recorder.output_checks().expect_assertions();
+  const auto capture_assertions = [&](const Launch& version) {
+    const std::string path = assertion_file_in(version.environment);
+    if (!path.empty()) disk.captured_paths.push_back(path);
+  };
+  capture_assertions(launch_);
+  if (!disk.captured_paths.empty()) site.recorder.output_checks().expect_assertions();
+  for (const Launch& later : launch_.upgrades) capture_assertions(later);
   disk.on_capture = [this](std::uint64_t opening, std::string_view bytes) {
     if (!is_preparation_) site_.recorder.output_checks().add_assertions(site_, id_, opening, bytes);
   };
@@ -212,6 +217,8 @@ bool Computer::upgrade() {
   launch_ = std::move(later.front());
   later.erase(later.begin());
   launch_.upgrades = std::move(later);
+  if (!assertion_file_in(launch_.environment).empty())
+    site_.recorder.output_checks().expect_assertions();
   return true;
 }
 

@@ -41,7 +41,7 @@ struct Site {
 };
 
 [[nodiscard]] inline bool has_succeeded(const supervisor::Step& step) {
-  return step.exit_code == 0;
+  return step.exit_code == 0 && !step.fatal_crash;
 }
 
 class Computer {

@@ -106,8 +106,9 @@ void Server::end_stop(const std::string& how) {
   maintenance_.kill_due.reset();
   // A line of the kind "kill" tells the readers of the trace that the node is down from here on.
   tell(maintenance_.is_start_awaited ? "stop" : "kill",
-       fmt::format("{} {} {} after SIGTERM", display_name(id_), how,
-                   to_text(clock_ - maintenance_.stop_began)));
+       fmt::format("{} {} {} after SIGTERM{}", display_name(id_), how,
+                   to_text(clock_ - maintenance_.stop_began),
+                   maintenance_.is_start_awaited ? ", and its restart begins only now" : ""));
 }
 
 void Server::kill_one_process(const std::string& name) {

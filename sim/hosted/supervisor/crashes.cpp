@@ -75,7 +75,11 @@ void Crashes::before_signal(const Thread& thread, const siginfo_t& signal) {
 }
 
 void Crashes::before_exit(const Thread& thread, int code) {
-  if (const Fault* const fault = code == 0 ? nullptr : fault_being_handled(thread))
+  const Fault* const fault = fault_being_handled(thread);
+  if (fault == nullptr) return;
+  // A program that has probed the processor with a fault may exit normally with that context still
+  // on its stack. So an exit with 0 counts only while the signal is blocked, as it is in a handler.
+  if (code != 0 || (thread.blocked_signals() & signal_bit(fault->signal.si_signo)) != 0)
     record(thread, *fault);
 }
 

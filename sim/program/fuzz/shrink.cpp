@@ -68,7 +68,9 @@ std::string count_text(const Json& scenario) {
     return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
   };
   const Json entries = scenario.value("faults", Json::array());
-  const auto requests = static_cast<std::uint64_t>(std::ranges::count_if(entries, is_request));
+  // Unmodified servers take no requests, and have faults that other subjects lack.
+  const auto requests = static_cast<std::uint64_t>(
+      subject_of(scenario).shows_system_calls ? 0 : std::ranges::count_if(entries, is_request));
   return fmt::format("{}, {}{}, {}{}", counted(scenario.value("nodes", 3U), "node"),
                      rounds == 0 ? "" : counted(rounds, "round") + ", ",
                      counted(entries.size() - requests, "fault"),

@@ -35,6 +35,9 @@ std::string_view why_void(const Scenario& scenario, const Outcome& outcome,
                           const std::string& kind) {
   if (!outcome.messages) return {};  // real nodes do not show every effect
   const FaultTraits& traits = traits_in(scenario, kind);
+  // The table's reasons for damage speak of records, which the disks of servers do not have.
+  if (traits.family == FaultTraits::Family::damage && runs_programs(*scenario.format))
+    return was_seen(outcome, traits.sign) ? "" : "it met no written file on a node with power";
   if (!traits.sign.empty()) return was_seen(outcome, traits.sign) ? "" : traits.why_idle;
   if (kind == "slow_disk" && !scenario.format->has_records) return "the protocol stores nothing";
   if (kind == "clock" && !was_seen(outcome, "clock_jumped") && !was_seen(outcome, "clock_drifted"))

@@ -83,7 +83,7 @@ const HistoryOperation* contradicted_by(const HistoryOperation& rejected, const 
 }
 
 Moment moment_of(const HistoryOperation& one, bool inferred) {
-  const std::string words = named(one) + (one.is("add") ? " " + to_text(one.value) : "");
+  const std::string words = named(one);
   if (one.outcome == HistoryOperation::Outcome::unknown)
     return {one.invoked, one.client, words + " begins, and gets no answer", inferred};
   if (!succeeded(one)) return {one.returned, one.client, words + " fails", inferred};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/scenario/generated.hpp"
 #include "sim/world/random_faults/dice.hpp"
 #include "sim/world/subject.hpp"
 
@@ -82,6 +83,21 @@ ServerFuzzing server_fuzzing_of(const Json& base, const Scenario& scenario,
   }
   if (fuzzing.rate && !workload.rate)
     refuse("rate", "the workload has no rate to vary; set workload.rate, or leave this out");
+  // Otherwise a seed whose scenario is invalid would count as a finding.
+  for (const auto& [key, range] : {std::pair{"keys", fuzzing.keys}, {"clients", fuzzing.clients}}) {
+    if (!range) continue;
+    for (const std::uint32_t value : {range->low, range->high}) {
+      Json varied = base;
+      varied.erase("faults");
+      varied["workload"][key] = value;
+      try {
+        (void)read_generated(scenario.file, varied);
+      } catch (const ScenarioError& error) {
+        refuse(key, "the scenario is invalid with the value " + std::to_string(value) +
+                        ", so change this range or leave it out: " + error.what());
+      }
+    }
+  }
   return fuzzing;
 }
 

@@ -356,7 +356,8 @@ class HistoryJudge {
     } else if (final_.reads().empty()) {
       doubt(rules, "the client does not read", "give it a 'get'");
     } else if (!has_found_a_value() && violations_.empty()) {
-      doubt(rules, "no read returned a value", "use fewer deletes", false);
+      doubt(rules, "no read returned a value",
+            by_verb_.contains("delete") ? "use fewer deletes" : "check the client", false);
     } else if (!has_acknowledged_write_) {
       doubt(rules, "no 'cas' swapped", "add 'put' to workload.mix", false);
     } else {
@@ -410,14 +411,13 @@ class HistoryJudge {
         *std::ranges::find(operations_, lost.begin()->first, &HistoryOperation::id);
     const HistoryOperation& read = *lost.begin()->second;
     const std::string found = !read.found ? "found nothing"
-                              : write.is("add") || write.is("append")
+                              : is_set_ || write.is("append")
                                   ? "lacks it"
                                   : "found the older " + in_quotes(*read.found);
     const std::string origin =
         is_first_contents(write)
             ? fmt::format("{} held {} at first", write.key, in_quotes(write.value))
-            : fmt::format("{}{} through {} was acknowledged at {}", named(write),
-                          write.is("add") ? " \"" + write.value + "\"" : "",
+            : fmt::format("{} through {} was acknowledged at {}", named(write),
                           display_name(node_of(write)), to_text(write.returned));
     // The writes of the first contents and of earlier rounds' endings can be lost too.
     const auto acknowledged = std::max<std::uint64_t>(writes_.ok, lost.size());

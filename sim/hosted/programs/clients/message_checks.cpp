@@ -39,9 +39,9 @@ class MessageJudge {
     if (!has_all_reads_ || found.acknowledged == 0) return;
     std::size_t missing = 0;
     bool is_explained = true;
+    for (const auto& [key, one] : found.missing) missing += one.enqueues.size();
     for (const auto& [key, one] : found.missing) {
-      if (one.is_loss()) return report_loss(key, one, found.acknowledged);
-      missing += one.enqueues.size();
+      if (one.is_loss()) return report_loss(key, one, missing, found.acknowledged);
       is_explained = is_explained && one.is_explained_by_workload();
     }
     if (!is_explained)
@@ -112,7 +112,7 @@ class MessageJudge {
   }
 
   void report_loss(const std::string& key, const QueueFindings::Missing& missing,
-                   std::size_t acknowledged) {
+                   std::size_t missing_in_all, std::size_t acknowledged) {
     const HistoryOperation& enqueue = *missing.enqueues.front();
     std::size_t last = 0;
     for (const auto& [server, place] : history_.endings.back().reads().at(key))
@@ -121,14 +121,16 @@ class MessageJudge {
     const std::size_t blind = missing.blind_dequeues + missing.blind_final_dequeues;
     violations_.push_back(violation_at(
         context_, dequeue, "lost write",
-        fmt::format("{} {} through {} was acknowledged at {}, but the final dequeue #{} found the "
-                    "queue empty, and none had returned it; {} of {} acknowledged messages "
-                    "missing{}",
-                    named(enqueue), in_quotes(enqueue.value), display_name(node_of(enqueue)),
-                    to_text(enqueue.returned), dequeue.id, missing.enqueues.size(), acknowledged,
-                    blind == 0
-                        ? ""
-                        : fmt::format(", of which dequeues of unknown outcome explain {}", blind)),
+        fmt::format(
+            "{} {} through {} was acknowledged at {}, but the final dequeue #{} found the "
+            "queue empty, and none had returned it; {} of {} acknowledged messages "
+            "missing{}",
+            named(enqueue), in_quotes(enqueue.value), display_name(node_of(enqueue)),
+            to_text(enqueue.returned), dequeue.id, missing_in_all, acknowledged,
+            blind == 0
+                ? ""
+                : fmt::format(", of which dequeues of unknown outcome explain {} in this queue",
+                              blind)),
         &enqueue));
   }
 

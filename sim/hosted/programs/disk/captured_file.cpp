@@ -6,13 +6,14 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <string>
 
 namespace lockstep::sim::programs {
 
 bool CapturedFile::handle(supervisor::Call& call) {
-  if (settings_.captured_path.empty()) return false;
+  if (settings_.captured_paths.empty()) return false;
   switch (call.number()) {
     case SYS_open:
     case SYS_creat: return open(call, 0);
@@ -31,9 +32,10 @@ bool CapturedFile::open(supervisor::Call& call, int path_index) {
   const auto in_folder = [](const std::string& path) {
     return (std::filesystem::path(node_folder) / path).lexically_normal();
   };
-  if ((flags & O_ACCMODE) == O_RDONLY ||
-      in_folder(call.text(call.argument(path_index))) != in_folder(settings_.captured_path))
-    return false;
+  if ((flags & O_ACCMODE) == O_RDONLY) return false;
+  const auto opened = in_folder(call.text(call.argument(path_index)));
+  const auto is_opened = [&](const std::string& path) { return in_folder(path) == opened; };
+  if (std::ranges::none_of(settings_.captured_paths, is_opened)) return false;
   const supervisor::Address options = (flags & O_CLOEXEC) != 0 ? MFD_CLOEXEC : 0;
   const long descriptor = call.attempt_as(SYS_memfd_create, {call.lend(std::string()), options});
   if (descriptor >= 0) {

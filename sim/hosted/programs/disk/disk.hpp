@@ -58,9 +58,9 @@ struct DiskSettings {
   // Called before each call that changes or syncs a file. If it returns true, the step ends there.
   std::function<bool()> stops_at_crash_point = {};
   std::function<void(std::string)> stopped_before = {};  // then gets the call, as "fsync(wal)"
-  // What programs write to this path goes to the function, and not to the disk. Each open() of the
-  // path has a number.
-  std::string captured_path = {};
+  // What programs write to these paths goes to the function, and not to the disk. Each open() of
+  // one has a number.
+  std::vector<std::string> captured_paths = {};
   std::function<void(std::uint64_t opening, std::string_view bytes)> on_capture = {};
   // Called before each write, with the path as in DiskEvent. If it returns true, the write fails.
   std::function<bool(const std::string& path)> fails_write = {};
