@@ -37,14 +37,15 @@ confirmation of the model. The reference values, limits, assumptions and plot sp
 origin, and `ours` holds the simulated value.
 
 Times are approximate, for two cores. A comparison that is marked "on request" runs only if you name it.
+*Version* is the version of Lockstep that gave the numbers.
 """
 UNCITED_HEAD = """## Demonstrations without a citable reference
 
 No publication can be cited for these measurements of a deployment, and some of them are inputs of the model. They are
 no evidence for the simulator, and are not counted above.
 """
-COLUMNS = "| Comparison | Numbers | Misses | Origin of the reference values | Fitted parameters | Time |\n" \
-    "|---|--:|--:|---|---|---|"
+COLUMNS = "| Comparison | Numbers | Misses | Origin of the reference values | Fitted parameters | Time | Version |\n" \
+    "|---|--:|--:|---|---|---|---|"
 
 
 def default_data() -> pathlib.Path:
@@ -187,11 +188,20 @@ def signed(off):
     return f"{off:+.1f}" if abs(off) >= 0.05 else "0.0" if off else "0"
 
 
-def section(name, paper, rows, remark=""):
+def write_origin(name: str, folder: pathlib.Path, repeat: int | None) -> list[str]:
+    """Records the commit, the command and the hardware. Returns the lines that show them."""
+    sys.path.append(str(ROOT / "tools"))
+    origins = importlib.import_module("origins")  # only a checkout has it
+    origin = origins.Origin.here(f"./lockstep reproduce {name}" + (f" --repeat {repeat}" if repeat else ""))
+    (folder / "origin.json").write_text(json.dumps(dataclasses.asdict(origin), indent=1) + "\n", encoding="utf-8")
+    return list(origins.block("measured", f"paper {name}", origins.wrap(origins.describe([origin]))))
+
+
+def section(paper, rows, origin, remark=""):
     """The page of one reproduction."""
     shown = paper.shown(rows) if hasattr(paper, "shown") else rows
     outside = [row for row in rows if not row.within]
-    lines = [f"# {paper.TITLE}", "", f"- Command: `./lockstep reproduce {name}`", f"- Source: {paper.SOURCE}",
+    lines = [f"# {paper.TITLE}", "", *origin, "", f"- Source: {paper.SOURCE}",
              f"- Files: [scenario](../../../{paper.SCENARIO}), [all rows](table.csv)", "", paper.SETUP, ""]
     lines += [f"![{paper.TITLE}]({pathlib.Path(file).stem}.svg)" for file in figures_of(paper)]
     verdict = "all within their limits" if not outside else f"{len(outside)} outside of their limits"
@@ -228,11 +238,12 @@ def index(out: pathlib.Path) -> str:
             continue
         with open(out / name / "table.csv", newline="", encoding="utf-8") as file:
             within = [row["within"] == "yes" for row in csv.DictReader(file)]
-        entry = papers.INDEX[name]
+        entry, origin = papers.INDEX[name], out / name / "origin.json"
+        version = json.loads(origin.read_text(encoding="utf-8"))["version"] if origin.exists() else "not recorded"
         total += len(within) if entry.is_cited else 0
         (cited if entry.is_cited else uncited).append(
             f"| [{name}]({name}/section.md): {entry.subject} | {len(within)} | {within.count(False)} | {entry.origin} "
-            f"| {entry.fitted} | {entry.time} |")
+            f"| {entry.fitted} | {entry.time} | {version} |")
     lines = [HEAD, f"## Comparisons with {total} reference values\n", COLUMNS, *cited]
     return "\n".join(lines + (["", UNCITED_HEAD, COLUMNS, *uncited] if uncited else [])) + "\n"
 
@@ -284,7 +295,8 @@ def reproduce(name, options):
         (out / name).mkdir(parents=True, exist_ok=True)
         draw(name, figures(paper, folders), out / name, options)
         write_table(out / name / "table.csv", rows)
-        (out / name / "section.md").write_text(section(name, paper, rows, remark), encoding="utf-8")
+        origin = write_origin(name, out / name, options.repeat)
+        (out / name / "section.md").write_text(section(paper, rows, origin, remark), encoding="utf-8")
         (out / "README.md").write_text(index(out), encoding="utf-8")
     except OSError as error:
         raise CannotWrite(f"{error.filename or out}: cannot be written: {why(error)}; "

@@ -20,7 +20,8 @@ import time
 
 sys.dont_write_bytecode = True
 
-from mutants_report import protocol_of, write_report  # noqa: E402
+from mutants_report import protocol_of, read_record, write_report  # noqa: E402
+from origins import Origin  # noqa: E402
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 PATCHES = ROOT / "property_tests" / "mutants"
@@ -207,6 +208,11 @@ class Workshop:
         mirror(self.plain, self.build)
 
 
+def command_of(campaigns: int, seeds: int, walks: bool = False) -> str:
+    """The command as the record names it, with the flags that decide whether a mutant is killed."""
+    return f"./lockstep mutants --campaigns {campaigns} --seeds {seeds}{' --walks' * walks}"
+
+
 def campaign(workshop, name, protocol, number, flags):
     first = number * CAMPAIGNS_APART + 1
     command = [str(workshop.program(protocol)), "fuzz", protocol, "--seeds",
@@ -301,18 +307,18 @@ def run(flags):
     print(f"the unmutated program is built after {time.monotonic() - start:.0f} s", flush=True)
     out = pathlib.Path(flags.out)
     out.mkdir(parents=True, exist_ok=True)
-    if flags.names and (out / "mutants.json").exists():  # the others stay as they were measured
-        earlier = json.loads((out / "mutants.json").read_text(encoding="utf-8"))
-        rows = {row["name"]: row for row in earlier["mutants"]}
-        unmutated = earlier["unmutated"]
-    else:
-        rows, unmutated = {}, []
+    origin = Origin.here(command_of(flags.campaigns, flags.seeds, flags.walks))
+    earlier, unmutated = read_record(out) if flags.names else ([], [])
+    # The other mutants stay as they were measured. A control says nothing about changed code or other seeds.
+    rows = {row["name"]: row for row in earlier if (PATCHES / f"{row['name']}.patch").exists()}
+    unmutated = [one for one in unmutated if one["origin"].is_current(origin.command)
+                 or protocol_of(one) not in {patch.protocol for patch in patches}]
     for protocol in sorted({patch.protocol for patch in patches} - set(map(protocol_of, unmutated))):
         survived = control(workshop, protocol, flags)
-        unmutated += survived
+        unmutated += [one | {"origin": origin} for one in survived]
         print(f"the unmutated {protocol} survives {sum(one['runs'] for one in survived)} seeds", flush=True)
     for patch in patches:
-        rows[patch.name] = measure(workshop, patch, flags)
+        rows[patch.name] = measure(workshop, patch, flags) | {"origin": origin}
         print(line_of(rows[patch.name]), flush=True)
         write_report(out, [rows[name] for name in sorted(rows)], unmutated)
     alive = [patch.name for patch in patches if not rows[patch.name]["killed"]]

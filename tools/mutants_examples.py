@@ -22,8 +22,11 @@ from typing import Any
 from cpu_limit import run_with_cpu_limit
 from mutants import CAMPAIGNS_APART, ROOT, PatchError, SetUpError, apply_patch
 from mutants_examples_report import BugResult, Campaign, Results
+from origins import Origin
 
 EXAMPLES = ROOT / "docs/examples"
+COMMAND = "./lockstep mutants examples"
+CAMPAIGNS, CPU_SECONDS, SEEDS = 5, 60, 5000
 
 
 class Bug:
@@ -83,12 +86,17 @@ def fuzz(program: str, protocol: pathlib.Path, first: int, seeds: int, cpu_limit
     return campaign
 
 
+def origin(*flags: tuple[str, float, float]) -> Origin:
+    """Each flag has its value and its default."""
+    return Origin.here(COMMAND + "".join(f" {flag} {value}" for flag, value, default in flags if value != default))
+
+
 def measure(bugs: list[Bug], flags: argparse.Namespace, results: Results, scratch: pathlib.Path) -> bool:
     """Returns whether all bugs were found, and nothing else."""
     succeeded = True
     for name in sorted({bug.protocol for bug in bugs}) if flags.seeds else []:
         campaign = fuzz(flags.program, EXAMPLES / f"{name}.py", 1, flags.seeds, math.inf, flags.jobs)
-        results.add_correct(name, campaign)
+        results.add_correct(name, campaign, origin(("--seeds", flags.seeds, SEEDS)))
         print(f"correct {name}: {campaign.outcome} ({campaign.runs} runs, {campaign.cpu_seconds} CPU s)", flush=True)
         succeeded &= campaign.verdict == "pass"
     for bug in bugs if flags.campaigns else []:
@@ -96,7 +104,8 @@ def measure(bugs: list[Bug], flags: argparse.Namespace, results: Results, scratc
         campaigns = [fuzz(flags.program, protocol, number * CAMPAIGNS_APART + 1, CAMPAIGNS_APART, flags.cpu_seconds)
                      for number in range(flags.campaigns)]
         row = BugResult(bug.set, bug.title, flags.cpu_seconds, campaigns)
-        results.add_bug(bug.name, row)
+        results.add_bug(bug.name, row, origin(("--campaigns", flags.campaigns, CAMPAIGNS),
+                                              ("--cpu-seconds", flags.cpu_seconds, CPU_SECONDS)))
         print(f"{bug.name}: median {row.median_seeds} seeds, {row.median_cpu_seconds} CPU s "
               f"({row.seeds}) {row.rules}", flush=True)
         succeeded &= row.is_found
@@ -141,9 +150,9 @@ def parse(arguments: list[str], bugs: list[Bug]) -> argparse.Namespace:
     add = parser.add_argument
     add("names", nargs="*", metavar="NAME", help="bugs, protocols or sets of bugs (default: all)")
     add("--program", default=str(ROOT / "build/lockstep"), help="the simulator to measure (build/lockstep)")
-    add("--campaigns", type=int, default=5, help="campaigns for each bug; 0 skips the bugs (%(default)s)")
-    add("--cpu-seconds", type=float, default=60, help="CPU time after which such a campaign stops (%(default)s)")
-    add("--seeds", type=int, default=5000, help="seeds for each correct protocol; 0 skips them (%(default)s)")
+    add("--campaigns", type=int, default=CAMPAIGNS, help="campaigns for each bug; 0 skips the bugs (%(default)s)")
+    add("--cpu-seconds", type=float, default=CPU_SECONDS, help="CPU time at which such a campaign stops (%(default)s)")
+    add("--seeds", type=int, default=SEEDS, help="seeds for each correct protocol; 0 skips them (%(default)s)")
     add("--jobs", type=int, default=2, help="processes for the correct protocols (%(default)s)")
     add("--out", type=pathlib.Path, default=ROOT / "results", help="folder for example_bugs.md and .json (results)")
     add("--against", metavar="PROGRAM", help="only compare the time to the first shrunk finding with this simulator")

@@ -3,11 +3,10 @@
 import json
 import math
 import pathlib
-import platform
-import re
-from collections import Counter
 from dataclasses import asdict, dataclass
 from statistics import median_high
+
+from origins import Origin, note_on_versions, number_origins, replace_file
 
 
 @dataclass
@@ -60,11 +59,6 @@ class BugResult:
         return ", ".join(sorted({one.rule for one in self.campaigns if one.rule}))
 
 
-def processor() -> str:
-    model = re.search(r"model name\s*: (.+)", pathlib.Path("/proc/cpuinfo").read_text(encoding="utf-8"))
-    return model[1] if model else platform.machine()
-
-
 class Results:
     """Keeps the earlier results of the bugs that still exist, and saves both files after every addition."""
 
@@ -72,17 +66,20 @@ class Results:
         folder.mkdir(parents=True, exist_ok=True)
         self.page, self.data = folder / "example_bugs.md", folder / "example_bugs.json"
         earlier = json.loads(self.data.read_text(encoding="utf-8")) if self.data.exists() else {}
-        self.processors: dict[str, str] = earlier.get("processors", {})  # by the name of a bug or a protocol
         self.correct = {name: Campaign(**row) for name, row in earlier.get("correct", {}).items()}
         self.bugs = {name: BugResult(**row | {"campaigns": [Campaign(**one) for one in row["campaigns"]]})
                      for name, row in earlier.get("bugs", {}).items() if name in existing}
+        # Records before version 0.4.0 have only the processors.
+        origins = ({name: {"hardware": host} for name, host in earlier.get("processors", {}).items()}
+                   | earlier.get("origins", {}))
+        self.origins = {name: Origin(**origins.get(name, {})) for name in (*self.bugs, *self.correct)}
 
-    def add_correct(self, protocol: str, campaign: Campaign) -> None:
-        self.correct[protocol], self.processors[protocol] = campaign, processor()
+    def add_correct(self, protocol: str, campaign: Campaign, origin: Origin) -> None:
+        self.correct[protocol], self.origins[protocol] = campaign, origin
         self._save()
 
-    def add_bug(self, name: str, result: BugResult) -> None:
-        self.bugs[name], self.processors[name] = result, processor()
+    def add_bug(self, name: str, result: BugResult, origin: Origin) -> None:
+        self.bugs[name], self.origins[name] = result, origin
         self._save()
 
     @property
@@ -94,25 +91,27 @@ class Results:
         return f"{sum(found)} of {len(found)} bugs found"
 
     def _save(self) -> None:
-        hosts = {name: self.processors.get(name, "an unknown processor") for name in (*self.bugs, *self.correct)}
-        usual, *others = (host for host, _ in Counter(sorted(hosts.values())).most_common())
-        marks = {usual: ""} | {host: f" ({number})" for number, host in enumerate(others, 1)}
-        data = json.dumps({"bugs": self.bugs, "correct": self.correct, "processors": hosts}, default=asdict, indent=1,
-                          sort_keys=True)
-        self.data.write_text(data + "\n", encoding="utf-8")
+        record = {"bugs": self.bugs, "correct": self.correct, "origins": self.origins}
+        replace_file(self.data, json.dumps(record, default=asdict, indent=1, sort_keys=True) + "\n")
+        replace_file(self.page, self.text())
+
+    def text(self) -> str:
+        numbers, origins = number_origins(self.origins.values())
         lines = ["# Known bugs of the example protocols", "",
-                 f"Measured with `./lockstep mutants examples` on {usual}.",
-                 *(f"The times marked{marks[host]} were measured on {host}." for host in others),
                  "The manual describes [the method](../docs/reference/example_protocols.md#measure-the-fuzzer).",
-                 "The set `unseen` [no longer counts as unseen](../docs/reference/example_protocols.md#known-bugs)."]
+                 "The set `unseen` [no longer counts as unseen](../docs/reference/example_protocols.md#known-bugs).",
+                 "The column *Origin* says which of these measurements a row comes from:", "", *origins]
         for name in self.sets:
-            lines += ["", f"## The set `{name}`", "", f"{self.total(name)}.", "",
-                      "| Bug | Mistake | Median seeds | Median CPU seconds | Seeds of each campaign | Found by |",
-                      "|---|---|--:|--:|---|---|"]
-            lines += [f"| `{bug}` | {row.title} | {row.median_seeds} | {row.median_cpu_seconds}{marks[hosts[bug]]} | "
-                      f"{row.seeds} | {row.rules} |" for bug, row in sorted(self.bugs.items()) if row.set == name]
+            rows = {bug: row for bug, row in sorted(self.bugs.items()) if row.set == name}
+            lines += ["", f"## The set `{name}`", "",
+                      f"{self.total(name)}.{note_on_versions(self.origins[bug].version for bug in rows)}", "",
+                      "| Bug | Mistake | Median seeds | Median CPU seconds | Seeds of each campaign | Found by "
+                      "| Origin |", "|---|---|--:|--:|---|---|--:|"]
+            lines += [f"| `{bug}` | {row.title} | {row.median_seeds} | {row.median_cpu_seconds} | {row.seeds} | "
+                      f"{row.rules} | {numbers[self.origins[bug]]} |" for bug, row in rows.items()]
         if self.correct:
-            lines += ["", "## Correct protocols", "", "| Protocol | Runs | CPU seconds | Result |", "|---|--:|--:|---|"]
-            lines += [f"| `{name}` | {row.runs} | {row.cpu_seconds:.0f}{marks[hosts[name]]} | {row.outcome} |"
-                      for name, row in sorted(self.correct.items())]
-        self.page.write_text("\n".join(lines) + "\n", encoding="utf-8")
+            lines += ["", "## Correct protocols", "", "| Protocol | Runs | CPU seconds | Result | Origin |",
+                      "|---|--:|--:|---|--:|"]
+            lines += [f"| `{name}` | {row.runs} | {row.cpu_seconds:.0f} | {row.outcome} | "
+                      f"{numbers[self.origins[name]]} |" for name, row in sorted(self.correct.items())]
+        return "\n".join(lines) + "\n"

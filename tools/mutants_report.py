@@ -1,8 +1,10 @@
 """results/mutants.json and results/mutants.md: what became of the planted bugs."""
 
 import json
-import os
 import statistics
+from dataclasses import asdict
+
+from origins import NOT_RECORDED, Origin, note_on_versions, number_origins, replace_file
 
 HEAD = """# Planted bugs
 
@@ -15,17 +17,18 @@ majority. Each campaign has its own range of seeds. A mutant is *killed* when a 
 
 The seed columns count the seeds up to the first finding, as the median and the worst case over the campaigns. `>` means
 that a campaign ended without a finding. The times are medians for one campaign, in simulated and wall-clock seconds.
-The last three columns describe the first finding after `lockstep shrink`.
+The three columns after them describe the first finding after `lockstep shrink`. The last says which of these
+measurements a row comes from:
 """
 
 
-def machine():
-    try:
-        with open("/proc/cpuinfo", encoding="utf-8") as file:
-            names = [line.partition(": ")[2].strip() for line in file if line.startswith("model name")]
-    except OSError:
-        names = []
-    return f"{os.cpu_count()} CPUs{', ' + names[0] if names else ''}"
+def read_record(out):
+    """The rows of the mutants and of the unmutated protocols. Before version 0.4.0, no row had its own origin."""
+    file = out / "mutants.json"
+    record = json.loads(file.read_text(encoding="utf-8")) if file.exists() else {}
+    unknown = {"hardware": record.get("machine", NOT_RECORDED)}
+    return [[row | {"origin": Origin(**row.get("origin", unknown))} for row in record.get(key, [])]
+            for key in ("mutants", "unmutated")]
 
 
 def protocol_of(row):
@@ -89,19 +92,23 @@ def summary(rows):
                f"{statistics.median(one['operations'] for one in small):g} operations in "
                f"{statistics.median(one['seconds'] for one in small):.0f} s")
     timed = [row["wall_seconds"] for row in rows if "wall_seconds" in row]
-    yield f"wall time of {len(timed)} mutants: {sum(timed):.0f} s on {machine()}, builds included"
+    yield f"wall time of {len(timed)} mutants: {sum(timed):.0f} s, builds included"
 
 
 def pages(rows, unmutated):
+    numbers, origins = number_origins(row["origin"] for row in (*rows, *unmutated))
     yield HEAD
+    yield from origins
+    yield f"\nThe totals follow.{note_on_versions(one.version for one in numbers)}\n"
     yield from (f"- {text}" for text in summary(rows))
     for protocol in sorted(set(map(protocol_of, unmutated)), reverse=True):
         some = [one for one in unmutated if protocol_of(one) == protocol]
         yield (f"- {protocol}, without a planted bug: {sum(one['runs'] for one in some)} seeds of the same ranges, "
-               f"{sum(one['seeds_to_kill'] is not None for one in some)} findings")
-    yield "\n| mutant | protocol | kind | killed | violated invariant | median seeds | worst | simulated s | wall s | faults | operations | shrunk in s |"
-    yield "|---|---|---|---|---|---|---|---|---|---|---|---|"
-    yield from map(line, rows)
+               f"{sum(one['seeds_to_kill'] is not None for one in some)} findings "
+               f"(origin {numbers[some[0]['origin']]})")
+    yield "\n| mutant | protocol | kind | killed | violated invariant | median seeds | worst | simulated s | wall s | faults | operations | shrunk in s | origin |"
+    yield "|---|---|---|---|---|---|---|---|---|---|---|---|---|"
+    yield from (f"{line(row)} {numbers[row['origin']]} |" for row in rows)
     left = [row for row in rows if not row["killed"]]
     for heading, some in (("Alive", [row for row in left if not ever_killed(row)]),
                           ("Killed in some campaigns only", [row for row in left if ever_killed(row)])):
@@ -113,7 +120,11 @@ def pages(rows, unmutated):
                 for row in rows)
 
 
+def text(rows, unmutated):
+    return "\n".join(pages(rows, unmutated)) + "\n"
+
+
 def write_report(out, rows, unmutated):
-    (out / "mutants.json").write_text(
-        json.dumps({"machine": machine(), "unmutated": unmutated, "mutants": rows}, indent=1) + "\n", encoding="utf-8")
-    (out / "mutants.md").write_text("\n".join(pages(rows, unmutated)) + "\n", encoding="utf-8")
+    record = {"unmutated": unmutated, "mutants": rows}
+    replace_file(out / "mutants.json", json.dumps(record, default=asdict, indent=1) + "\n")
+    replace_file(out / "mutants.md", text(rows, unmutated))

@@ -2,7 +2,7 @@
 """Measures which published failures of unmodified servers the campaigns find, and runs their controls.
 
 results/program_bugs.toml lists them, and results/program_bugs.md describes the method. The record and the pages are
-saved after each campaign. Another call continues with the campaigns that have no result for this commit.
+saved after each campaign. Another call continues with the campaigns that have no result for this code.
 
 Exit codes: 0 every chosen campaign judged a run and every chosen control was clean, even if failures were missed,
 1 otherwise, 64 usage, 70 the list or the program is broken, 130 interrupted.
@@ -16,7 +16,6 @@ import shlex
 import subprocess
 import sys
 import tempfile
-import zlib
 from concurrent.futures import Future, ProcessPoolExecutor, as_completed
 from pathlib import Path
 from typing import Any
@@ -24,22 +23,13 @@ from typing import Any
 from cpu_limit import run_with_cpu_limit
 from mutants import SetUpError
 from mutants_examples import summary_of
-from mutants_examples_report import processor
+from origins import RecordError, commit, is_this_code, processor
 from program import packages_of
-from program_score_report import CLEAN, PAGES, Finding, ListError, Measurement, Score
+from program_score_report import CLEAN, PAGES, Finding, Measurement, Score
 from steps import ROOT, Failed
 from unpack import unpack
 
 LAST_SEED = 1_000_000
-
-
-def commit() -> str:
-    """The checkout's commit, with a checksum of its uncommitted changes outside the files that this tool writes."""
-    def git(*words: str) -> bytes:
-        return subprocess.run(["git", *words], cwd=ROOT, check=True, stdout=subprocess.PIPE).stdout
-
-    changes = git("diff", "HEAD", "--", ".", ":!results/program_bugs.*", *(f":!{page}" for page in PAGES))
-    return git("rev-parse", "--short=8", "HEAD").decode().strip() + (f"+{zlib.crc32(changes):08x}" if changes else "")
 
 
 class Search:
@@ -128,7 +118,7 @@ def parse(arguments: list[str]) -> argparse.Namespace:
     add("names", nargs="*", metavar="NAME", help="failures or sets, with their controls, or campaigns (default: all)")
     add("--program", default=str(ROOT / "build/lockstep"), help="the simulator to measure (build/lockstep)")
     add("--jobs", type=int, default=2, help="campaigns that run at a time (%(default)s)")
-    add("--again", action="store_true", help="also repeat the campaigns that have a result for this commit")
+    add("--again", action="store_true", help="also repeat the campaigns that have a result for this code")
     add("--keep", type=Path, metavar="FOLDER", help="keep each finding's scenario, logs and report there")
     add("--root", type=Path, default=ROOT, help="the folder with the list, the scenarios and the pages (this checkout)")
     add("--pages", action="store_true", help="only write the pages from the record")
@@ -150,6 +140,11 @@ def choose(score: Score, names: list[str]) -> list[str]:
     return sorted(chosen, key=lambda name: (-score.campaigns[name].seconds, name))
 
 
+def is_due(score: Score, name: str) -> bool:
+    earlier = score.measured.get(name)
+    return not earlier or bool(earlier.error) or earlier.processor != processor() or not is_this_code(earlier.commit)
+
+
 def run(flags: argparse.Namespace) -> int:
     score = Score(flags.root.resolve())
     chosen = choose(score, flags.names)
@@ -159,8 +154,7 @@ def run(flags: argparse.Namespace) -> int:
     version, program = commit(), os.path.abspath(flags.program)
     if not os.access(program, os.X_OK):
         raise Failed(f"{program} is not a program; build it, or name another one with --program")
-    due = [name for name in chosen if flags.again or not (earlier := score.measured.get(name))
-           or earlier.error or (earlier.commit, earlier.processor) != (version, processor())]
+    due = [name for name in chosen if flags.again or is_due(score, name)]
     print(f"{len(due)} of {len(chosen)} campaigns are due, with budgets of "
           f"{sum(score.campaigns[name].seconds for name in due) / 60:.0f} processor minutes in all", flush=True)
     pool = ProcessPoolExecutor(flags.jobs)
@@ -189,7 +183,7 @@ def main(arguments: list[str]) -> int:
         return run(parse(arguments))
     except SystemExit as end:
         return 64 if end.code else 0
-    except (Failed, ListError, OSError, subprocess.CalledProcessError) as error:
+    except (Failed, RecordError, OSError, subprocess.CalledProcessError) as error:
         print(f"lockstep program score: {error}", file=sys.stderr)
         return error.code if isinstance(error, Failed) else 70
     except KeyboardInterrupt:

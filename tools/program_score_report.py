@@ -8,13 +8,11 @@ import zlib
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
+from origins import RecordError, fill_blocks, note_on_versions, replace_file, version
+
 FOUND, CLEAN = "found", "clean"
 NO_RESULT = NOT_MEASURED, FAILED, UNDECIDED = "not measured", "failed to run", "undecided"
 PAGES = ("results/program_bugs.md", "README.md")
-
-
-class ListError(Exception):
-    pass
 
 
 @dataclass
@@ -64,6 +62,10 @@ class Measurement:
     undecided: int = 0
     findings: list[Finding] = field(default_factory=list)
     error: str = ""
+    version: str = ""  # is kept in the record, because a clone may lack the commit
+
+    def __post_init__(self) -> None:
+        self.version = self.version or version(self.commit)
 
     def first(self, bug: str) -> Finding | None:
         return next((one for one in self.findings if bug in one.bugs), None)
@@ -85,12 +87,12 @@ class Score:
             self.bugs = {name: Bug(**row) for name, row in listed["bugs"].items()}
             self.not_packaged: dict[str, str] = listed["not_packaged"]
         except (tomllib.TOMLDecodeError, TypeError, KeyError) as error:
-            raise ListError(f"{file}: {error}; the comment at its top describes the keys") from None
+            raise RecordError(f"{file}: {error}; the comment at its top describes the keys") from None
         self.controls = [name for name, one in self.campaigns.items() if one.control]
         for name, bug in self.bugs.items():
             if (bug.campaign not in self.campaigns.keys() - self.controls or not bug.controls
                     or not set(bug.controls) <= set(self.controls)):
-                raise ListError(f"{file}: {name} must name a campaign and at least one control from [campaigns]")
+                raise RecordError(f"{file}: {name} must name a campaign and at least one control from [campaigns]")
         stored = json.loads(self.record.read_text(encoding="utf-8")) if self.record.exists() else {}
         self.measured = {name: Measurement(**row | {"findings": [Finding(**one) for one in row["findings"]]})
                          for name, row in stored.items()
@@ -134,7 +136,8 @@ class Score:
                 f"campaign had found. They found {self._count([name for name in self.bugs if name not in outside])} "
                 "further failures. " + (f"**{lacking} of all these failures have no result.** " if lacking else "")
                 + f"Of {len(results)} controls, {results.count(CLEAN)} were clean"
-                + "".join(f", and {count} {what}" for what, count in counts.items() if count) + ".")
+                + "".join(f", and {count} {what}" for what, count in counts.items() if count) + "."
+                + note_on_versions(one.version for one in self.measured.values()))
 
     def _versions(self) -> str:
         hosts = sorted({(one.commit, one.processor) for one in self.measured.values()})
@@ -182,18 +185,9 @@ class Score:
                  "campaigns": self._campaigns(False), "controls": self._campaigns(True),
                  "not packaged": [f"- {report}: {why}" for report, why in self.not_packaged.items()],
                  **{bug.set: self._bugs(bug.set) for bug in self.bugs.values()}}
-
-        def replace(found: re.Match[str]) -> str:
-            if found[2] not in parts:
-                raise ListError(f"{self.root / name}: there is no part '{found[2]}'; choose from {', '.join(parts)}")
-            gap = [""] if parts[found[2]][0].startswith(("|", "-")) else []
-            lines = [f"<!-- score: {found[2]} -->", *gap, *parts[found[2]], *gap, "<!-- end -->"]
-            return "\n".join(found[1] + line for line in lines)
-
-        text, count = re.subn(r"^( *)<!-- score: (.+?) -->$.*?<!-- end -->", replace,
-                              (self.root / name).read_text(encoding="utf-8"), flags=re.MULTILINE | re.DOTALL)
-        if not count:
-            raise ListError(f"{self.root / name}: add the lines '<!-- score: totals -->' and '<!-- end -->'")
+        text, used = fill_blocks(self.root / name, "score", parts)
+        if not used:
+            raise RecordError(f"{self.root / name}: add the lines '<!-- score: totals -->' and '<!-- end -->'")
         return text
 
     def save(self) -> None:
@@ -201,9 +195,3 @@ class Score:
         replace_file(self.record, record)
         for name in PAGES:
             replace_file(self.root / name, self.page(name))
-
-
-def replace_file(file: Path, text: str) -> None:
-    draft = file.with_name(f".{file.name}.new")
-    draft.write_text(text, encoding="utf-8")
-    draft.replace(file)

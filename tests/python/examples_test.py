@@ -14,6 +14,7 @@ sys.path.insert(0, str(ROOT / "tools"))
 from cpu_limit import run_with_cpu_limit  # noqa: E402
 from mutants_examples import EXAMPLES, Bug, PatchError  # noqa: E402
 from mutants_examples_report import BugResult, Campaign, Results  # noqa: E402
+from origins import Origin, version  # noqa: E402
 
 PROTOCOLS = ("abd", "chain", "paxos", "swim", "tendermint", "viewstamped", "causal_store", "or_set",
              "kafka", "mongo", "bookkeeper")
@@ -72,18 +73,20 @@ class Examples(Project):
 
     def test_sets_are_reported_separately(self):
         for name, row in (("removed", result(1)), ("a", result(1)), ("b", result(None, name="other"))):
-            Results(self.folder, {"a", "b"}).add_bug(name, row)
+            Results(self.folder, {"a", "b"}).add_bug(name, row, Origin())
         page = (self.folder / "example_bugs.md").read_text()
         self.assertRegex(page, "(?s)development.*1 of 1.*`a`.*other.*0 of 1.*`b`")
 
-    def test_a_row_keeps_the_processor_that_measured_it(self):
-        for name in "ab":
-            Results(self.folder, set("abc")).add_bug(name, result(1))
+    def test_a_row_keeps_its_origin(self):
+        Results(self.folder, set("abc")).add_bug("a", result(1), Origin())
         data = self.folder / "example_bugs.json"
-        data.write_text(json.dumps(json.loads(data.read_text()) | {"processors": dict.fromkeys("ab", "an abacus")}))
-        Results(self.folder, set("abc")).add_bug("c", result(1))
+        released = {"bugs": json.loads(data.read_text())["bugs"], "processors": {"a": "an abacus"}}
+        data.write_text(json.dumps(released))
+        Results(self.folder, set("abc")).add_bug("b", result(1), Origin("0.0.1", "abc", "a slide rule", "count"))
+        Results(self.folder, set("abc")).add_bug("c", result(1), Origin.here("count"))
         self.assertRegex((self.folder / "example_bugs.md").read_text(),
-                         r"(?s)on an abacus.*marked \(1\).*`b` \| t \| 1 \| 0.1 \|.*`c` \| t \| 1 \| 0.1 \(1\)")
+                         rf"1\. .*slide rule.*older version 0.0.1.*\n2\. .*Code: version {version()} .*\n"
+                         r"3\. .*abacus.*unrecorded version(.|\n)*`a`.* 3 \|\n.*`b`.* 1 \|\n.*`c`.* 2 \|")
 
     def test_the_cpu_limit_counts_an_orphan(self):
         program = ("import os, signal, time\n"
