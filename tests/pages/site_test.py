@@ -20,7 +20,8 @@ FILES = {
     "deploy/aws/README.md": "# On AWS\n",
     "docs/README.md": "# Manual\n\n## Guides\n\n- Run: [a](a.md),\n  [deploy](../deploy/README.md)\n",
     "docs/a.md": "# A\n\n## `x.y` & z\n\n## Same\n\n## Same\n\n[1](#xy--z) [2](#same-1) [3](../core/a.hpp) "
-                 "[4](../deploy/aws) `v[i](no)`\n\n| A |\n|---|\n| `b\\|c` |\n\n```python\nv[i](no)\n```\n",
+                 "[4](../deploy/aws) `v[i](no)`\n\n| A |\n|---|\n| `b\\|c` |\n\n```python\nv[i](no)\n```\n"
+                 "\n- one\n  <!-- measured: a -->\n  two\n  <!-- end -->\n- three\n",
 }
 
 
@@ -51,7 +52,7 @@ class Build(unittest.TestCase):
         self.assertIn(f"opened file://{site}/docs/index.html", self.docs())
         page = (site / "docs/a.html").read_text(encoding="utf-8")
         for part in ('"a.html#same-1">2<', 'id="same-1"', '"../core/a.hpp.html">3<', '"../deploy/aws/index.html">4<',
-                     "<code>v[i](no)</code>", "<code>b|c</code>"):
+                     "<code>v[i](no)</code>", "<code>b|c</code>", "two</li>\n<li>three"):
             self.assertIn(part, page)
         self.assertRegex(page.partition("<article")[0], re.compile("Guides.*Run.*Deploy.*On AWS", re.S))
         self.assertIn("&lt;typename T&gt;", (site / "core/a.hpp.html").read_text(encoding="utf-8"))

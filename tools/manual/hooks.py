@@ -92,7 +92,8 @@ def on_page_markdown(markdown: str, page: Any, **_: Any) -> str:
             return match[0]
         line = markdown.count("\n", 0, match.start()) + 1
         return f"]({address_of(name, f'{name}:{line}', match['target'])})"
-    return CODE_OR_LINK.sub(with_address, markdown)
+    # Unlike GitHub, Python-Markdown ends a list at the comments that mark generated text.
+    return re.sub(r"(?m)^ +<!-- [^\n]* -->\n", "", CODE_OR_LINK.sub(with_address, markdown))
 
 
 def plain(markup: str) -> str:
