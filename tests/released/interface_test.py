@@ -61,7 +61,8 @@ def keys_in(schema, node, path="", followed=()):
     if not isinstance(node, dict):
         return
     yield path.lstrip(".")
-    if (target := node.get("$ref")) and (target, path) not in followed and path.count(".") < 8:
+    is_shallow = path.count(".") < 8 and "[][][]" not in path  # definitions may contain themselves
+    if (target := node.get("$ref")) and (target, path) not in followed and is_shallow:
         found = functools.reduce(lambda part, step: part[int(step) if step.isdigit() else step],
                                  target.split("/")[1:], schema)
         yield from keys_in(schema, found, path, (*followed, (target, path)))
