@@ -87,8 +87,8 @@ def stacks(cases):
                                ("child", "lost its process probe", "main")):
         run = cases.run(f"a crash that {mode}", probe(cases, mode), 1, "server crashed", text)
         cases.equal(frames(run)[:3], ["store_entry", "apply_entry", caller], "its stack starts at the fault")
-    cases.run("an exit with 0 in a handler is no regular end", probe(cases, "hides", config={"on_exit": "stay_down"}), 1,
-              "server crashed")
+    cases.run("an exit with 0 in a handler is no regular end", probe(cases, "hides", config={"on_exit": "stay_down"}),
+              1, "server crashed")
     killed = probe(cases, "exits", faults=[{"at": "50 ms", "kill": "n1", "for": "10 ms"}])
     cases.run("a fault does not excuse an exit in a handler", killed, 1, "server crashed")
     cases.equal(frames(cases.run("a null pointer is called", probe(cases, "null_call"), 1))[:2], ["??", "main"],

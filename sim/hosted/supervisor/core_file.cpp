@@ -28,9 +28,9 @@ std::string_view raw_bytes(const T& value) {
 }
 
 void add_core_note(std::string& notes, Elf64_Word type, std::string_view contents) {
-  constexpr std::string_view padded_owner("CORE\0\0\0", 8);
+  constexpr std::array<char, 8> padded_owner{"CORE"};
   notes += raw_bytes(Elf64_Nhdr{sizeof "CORE", static_cast<Elf64_Word>(contents.size()), type});
-  notes += padded_owner;
+  notes += raw_bytes(padded_owner);
   notes += contents;
   notes.resize((notes.size() + 3) / 4 * 4);
 }

@@ -29,7 +29,7 @@ class FileCalls {
   [[nodiscard]] static std::vector<long> numbers();
   bool handle(supervisor::Call& call);
   void examine_opens() { examines_opens_ = true; }
-  void forget_ended_readers();  // named_pipes.cpp
+  void forget_ended_readers();                                    // named_pipes.cpp
   [[nodiscard]] ino_t transient_inode(dev_t device, ino_t real);  // status_calls.cpp
 
   struct WaitingThread {
