@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "sim/base/member_name.hpp"
+#include "sim/world/trace/operations_json.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -55,6 +56,7 @@ std::vector<diagnosis::ExplainedViolation> explain_report(const diagnosis::Trace
       reported.push_back({string_member(one, "rule"), string_member(one, "text"),
                           parse_endpoint_name(string_member(one, "node")).value_or(nobody),
                           Instant(has_time ? at->get<std::int64_t>() : input.duration.ns())});
+      reported.back().operations = operations_in(one);
     }
   }
   return diagnosis::explain_violations(trace, reported,

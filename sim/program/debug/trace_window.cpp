@@ -9,6 +9,7 @@
 #include "sim/report/data.hpp"
 #include "sim/report/report.hpp"
 #include "sim/world/trace/facts.hpp"
+#include "sim/world/trace/operations_json.hpp"
 
 namespace lockstep::sim::debugger {
 namespace {
@@ -108,7 +109,8 @@ std::string TraceWindow::diagram(const Scenario& scenario, const Outcome& outcom
     input.summary["violations"].push_back({{"rule", one.rule},
                                            {"text", one.text},
                                            {"node", display_name(one.node)},
-                                           {"t_ns", one.at.ns()}});
+                                           {"t_ns", one.at.ns()},
+                                           {"operations", operations_json(one.operations)}});
   }
   if (const auto& regions = scenario.network.regions) {
     for (const std::size_t place : regions->placement)

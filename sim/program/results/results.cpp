@@ -31,6 +31,7 @@
 #include "sim/world/rule_descriptions.hpp"
 #include "sim/world/trace/json_text.hpp"
 #include "sim/world/trace/ndjson.hpp"
+#include "sim/world/trace/operations_json.hpp"
 #include "sim/world/trace/program_events.hpp"
 
 namespace lockstep::sim {
@@ -133,6 +134,7 @@ nlohmann::ordered_json violations_json(const Outcome& outcome) {
                     {"text", v.text},
                     {"node", v.node == nobody ? "" : name_of_endpoint(v.node)},
                     {"t_ns", v.at.ns()}});
+    if (!v.operations.empty()) list.back()["operations"] = operations_json(v.operations);
   }
   return list;
 }

@@ -9,6 +9,7 @@
 
 #include "core/text/to_text.hpp"
 #include "sim/world/trace/json_text.hpp"
+#include "sim/world/trace/operations_json.hpp"
 
 namespace lockstep::sim {
 
@@ -46,11 +47,11 @@ class Object {
   }
   void truth(std::string_view name, bool value) { raw(name, value ? "true" : "false"); }
   void nothing(std::string_view name) { raw(name, "null"); }
-
- private:
   void raw(std::string_view name, std::string_view text) {
     key(name).append(text.data(), text.data() + text.size());
   }
+
+ private:
   Buffer& out_;
   bool first_ = true;
 };
@@ -165,19 +166,8 @@ void append(Buffer& out, const TracedViolation& violation) {
       named.close();
     });
   }
-  if (!violation.operations.empty()) {
-    array(object.key("operations"), violation.operations, [&](const NamedOperation& operation) {
-      Object named(out);
-      named.number("id", operation.id);
-      named.node("client", operation.client);
-      named.text("verb", operation.verb);
-      named.number("invoked", operation.invoked.ns());
-      if (operation.returned) named.number("returned", operation.returned->ns());
-      if (operation.found) named.text("found", *operation.found);
-      if (operation.is_rejected) named.truth("rejected", true);
-      named.close();
-    });
-  }
+  if (!violation.operations.empty())
+    object.raw("operations", operations_json(violation.operations).dump());
   object.close();
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "sim/base/member_name.hpp"
+#include "sim/world/trace/operations_json.hpp"
 
 namespace lockstep::sim {
 
@@ -72,23 +73,11 @@ TracedFault fault_of(const json& line) {
   return fault;
 }
 
-NamedOperation named_operation_of(const json& named) {
-  NamedOperation operation{named.at("id").get<std::uint64_t>(), process_in(named, "client"),
-                           named.at("verb").get<std::string>(),
-                           Instant(named.at("invoked").get<std::int64_t>())};
-  if (named.contains("returned"))
-    operation.returned = Instant(named["returned"].get<std::int64_t>());
-  if (named.contains("found")) operation.found = named["found"].get<std::string>();
-  operation.is_rejected = named.value("rejected", false);
-  return operation;
-}
-
 TracedViolation traced_violation_of(const json& line) {
   TracedViolation violation{time_in(line), line.value("step", std::uint64_t{0}),
                             process_in(line, "node"), line.at("rule").get<std::string>(),
                             line.value("text", "")};
-  for (const json& named : line.value("operations", json::array()))
-    violation.operations.push_back(named_operation_of(named));
+  violation.operations = operations_in(line);
   if (!line.contains("notices")) return violation;
   auto& notices = violation.notices.emplace();
   for (const json& named : line["notices"]) {
