@@ -17,7 +17,8 @@ from guests_test import Full  # noqa: E402
 from members_test import BEARER, founded, run_all, stop  # noqa: E402
 from node_test import ask, check  # noqa: E402
 
-MANUAL = " ".join((pathlib.Path(__file__).resolve().parents[2] / "docs/reference/health.md").read_text().split())
+REFERENCE = pathlib.Path(__file__).resolve().parents[2] / "docs/reference"
+MANUAL = " ".join(word for page in ("health.md", "backups.md") for word in (REFERENCE / page).read_text().split())
 NO_SETTINGS = "The store, the calendar and file sharing have no such settings."
 NO_READER = "Only the store and the message log have readers that resume on another member."
 
