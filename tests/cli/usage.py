@@ -176,7 +176,9 @@ def check_json(context):
             checks.equal(bool(found.get("violations")), verdict == "violated",
                          "violations are there when something is broken")
             for violation in found.get("violations", []):
-                checks.equal(set(violation), {"rule", "text", "node", "t_ns", "kind", "sentence"}, "a violation's keys")
+                keys = {"rule", "text", "node", "t_ns", "kind", "sentence"}
+                keys |= {"operations"} if violation["rule"] == "linearizability" else set()
+                checks.equal(set(violation), keys, "a violation's keys")
     silent = context.program.run("run", STORY, "--fabric", "loop", "--json", "--no-write").json()
     checks.equal(silent.get("path"), "", "--json --no-write names no folder")
 
