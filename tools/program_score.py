@@ -27,9 +27,14 @@ from origins import RecordError, commit, is_this_code, processor
 from program import packages_of
 from program_score_report import CLEAN, PAGES, Finding, Measurement, Score
 from steps import ROOT, Failed
-from unpack import unpack
+from unpack import store, unpack
 
 LAST_SEED = 1_000_000
+
+
+def portable(text: str) -> str:
+    """A server may log the path of its program, which differs between hosts."""
+    return text.replace(str(store()), "$LOCKSTEP_PACKAGES")
 
 
 class Search:
@@ -64,11 +69,11 @@ class Search:
         rules = [one["rule"] for one in violations]
         if first["rule"] not in rules:  # the run has hung or crashed, or it does not repeat
             rule = f"{first['rule']} (did not repeat)" if first["end"] == "violated" else first["end"]
-            self.result.findings.append(Finding(first["seed"], rule, first["text"], seconds, []))
+            self.result.findings.append(Finding(first["seed"], rule, portable(first["text"]), seconds, []))
         for one in violations:
             shown = [name for name, bug in self.wanted.items()
                      if bug.is_shown_by(one["rule"], one["text"], rules, logs)]
-            self.result.findings.append(Finding(first["seed"], one["rule"], one["text"], seconds, shown))
+            self.result.findings.append(Finding(first["seed"], one["rule"], portable(one["text"]), seconds, shown))
             self.found_rules |= {one["rule"]} if shown else set()
 
     def run(self, scratch: str) -> None:
