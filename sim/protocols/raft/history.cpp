@@ -34,7 +34,8 @@ void RaftRules::append_to(std::string& key) const {
   const auto& [time, servers, promises, everybody, told, led_to, registry, committed, leaders,
                states, unreported, seen] = *this;
   append_key(key, promises, led_to, registry, leaders, states, committed.size());
-  for (const auto& [print, term] : committed) append_key(key, print, term);
+  // The print already includes the entry's own term.
+  for (const auto& [print, term, own_term] : committed) append_key(key, print, term);
   for (const auto& [view, log, records, reported, configurations, snapshot] : servers) {
     const auto& [term, vote, role, commit, last_index, last_term] = view;
     append_key(key, term, vote, role, commit, last_index, last_term, log, records, reported,

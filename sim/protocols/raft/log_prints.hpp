@@ -61,6 +61,8 @@ class LogPrints {
   void append(const raft::Entry& entry) {
     prefixes_.push_back({entry.term, print_with(print_at(last_index()), entry)});
   }
+  // Appends an entry of which only the term and the print of its prefix are known.
+  void append_print(raft::Term term, std::uint64_t print) { prefixes_.push_back({term, print}); }
   // Keeps the entries before `first`.
   void truncate_from(raft::LogIndex first) {
     if (first <= last_index()) prefixes_.resize(first.value() - 1);

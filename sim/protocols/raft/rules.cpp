@@ -24,7 +24,7 @@ void RaftRules::founded(NodeId node, LogIndex index, Term term) {
   LogPrints& log = at(node).log;
   while (log.last_index() < index) {
     append(node, {{{term, raft::EntryKind::noop, {}}}});
-    committed_.push_back({log.print_at(log.last_index()), term});
+    committed_.push_back({log.print_at(log.last_index()), term, term});
   }
   led_to_ = index;
 }
@@ -151,20 +151,20 @@ LogIndex RaftRules::follow_snapshot(NodeId node, const raft::Record& record) {
   return {};
 }
 
-// State machine safety: what a snapshot stands for is what was committed up to there.
+// State machine safety: what a snapshot stands for is what was committed up to there. No server
+// need still hold those entries: a delayed snapshot can arrive after all of them lost their disks.
 void RaftRules::install(NodeId node, const raft::SnapshotBegin& snapshot) {
   Server& server = at(node);
   const LogIndex index = snapshot.index;
-  const bool known = index.value() <= committed_.size();
-  const auto source = std::find_if(servers_.begin(), servers_.end(), [&](const Server& one) {
-    return known && one.log.has(index, committed_[index.value() - 1].print);
-  });
-  if (source == servers_.end() || source->log.term_at(index) != snapshot.term) {
+  const bool known = index != LogIndex() && index.value() <= committed_.size();
+  if (!known || committed_[index.value() - 1].of != snapshot.term) {
     return report(node, Rule::state_machine_safety,
                   member_name(node) + " takes a snapshot up to index " + number(index) +
                       " in term " + number(snapshot.term) + ", which was not committed");
   }
-  server.log.take(source->log, index);
+  server.log.clear();
+  for (const Committed& entry : std::span(committed_).first(index.value()))
+    server.log.append_print(entry.of, entry.print);
   server.configurations = {{snapshot.configured, snapshot.configuration}};
 }
 
@@ -394,7 +394,7 @@ void RaftRules::sent(Instant now, NodeId node, NodeId to, const raft::Message& m
   const Term in =
       committed_.empty() ? server.view.term : std::max(committed_.back().in, server.view.term);
   for (LogIndex i = known.next(); i <= upto; ++i)
-    committed_.push_back({server.log.print_at(i), in});
+    committed_.push_back({server.log.print_at(i), in, server.log.term_at(i)});
   check_other_leaders(node);
 }
 

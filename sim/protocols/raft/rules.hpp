@@ -118,7 +118,8 @@ class RaftRules {
   };
   struct Committed {
     std::uint64_t print = 0;
-    raft::Term in;  // no entry up to here was committed in a later term
+    raft::Term in;       // no entry up to here was committed in a later term
+    raft::Term of = {};  // the entry's own term
   };
 
   void changed(Instant now, NodeId node, const RaftView& view,

@@ -105,6 +105,29 @@ TEST_CASE("a snapshot changes no state, and drops no entries that agree with it"
   CHECK(server.keeps(raft::SnapshotPart{"", true, 0}, 1) == "log matching");
 }
 
+TEST_CASE("a snapshot is judged by what was committed, also if no server still has the entries") {
+  const auto installs = [](std::uint64_t index, std::uint64_t term) {
+    Founded server;
+    CHECK(server.adopts(server.first, 1).empty());
+    CHECK(server.writes({Term(1), nobody, {}, {}}, 2, 2).empty());
+    server.rules.started({}, NodeId(1), {}, raft::FolderId(9));
+    const auto piece = [](const raft::SnapshotPiece& one) {
+      return raft::Record{Term(2), nobody, {}, {entry_of(Term(2), one)}};
+    };
+    const raft::SnapshotBegin begin{LogIndex(index), Term(term), LogIndex(1), server.first};
+    const RaftView view{Term(2),         nobody,          raft::RoleName::follower,
+                        LogIndex(index), LogIndex(index), Term(term)};
+    server.rules.stepped({}, NodeId(2), view,
+                         std::vector{piece(begin), piece(raft::SnapshotPart{"", true, 0})});
+    return server.broken();
+  };
+  CHECK(installs(1, 1).empty());
+  CHECK(installs(2, 1).empty());
+  CHECK(installs(2, 2) == "state machine safety");
+  CHECK(installs(3, 1) == "state machine safety");
+  CHECK(installs(0, 0) == "state machine safety");
+}
+
 TEST_CASE("stale lease: a vote before the promised time, a read behind what is committed") {
   Founded server;
   server.rules.votes(Instant(5), NodeId(3), Instant(5));
