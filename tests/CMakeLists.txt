@@ -517,7 +517,8 @@ endforeach()
 set_tests_properties(dashboard.election PROPERTIES RUN_SERIAL ON)
 
 # Tests that follow the manual. Some of its commands measure real processes or stop at a time limit.
-simulator_test(pages.commands full pages/commands_test.py ALONE TIMEOUT 1200 BUILDS programs PACKAGES pages plot report)
+simulator_test(pages.commands full pages/commands_test.py ALONE TIMEOUT 1200 BUILDS programs
+               PACKAGES pages parallel plot pytest report)
 lockstep_test(outside full ALONE TIMEOUT 1800 BUILDS programs PACKAGES pages RUN outside/follow.py)
 lockstep_test(released.projects full CORES 2 TIMEOUT 1200 BUILDS programs PACKAGES go pytest
               RUN released/projects_test.py ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER})

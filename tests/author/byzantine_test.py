@@ -136,6 +136,7 @@ class Byzantine(Case):
             self.assertIn(" ".join(block.split()), source)
         attack = json.loads(re.search(r"```jsonc\n(.*?)```", page, re.S)[1])
         self.assertIn(self.violation(attack), page)
+        self.assertIn(self.violation(attack), (ROOT / "docs/how-to/test_in_cpp.md").read_text())
         search = re.search(r"`build/lockstep (fuzz certify --from .*?)`", page)[1]
         self.write(attack).rename(self.folder / "attack.json")
         self.assertIn("agreement", self.lockstep(*search.split(), code=1))

@@ -7,7 +7,7 @@ All blocks of a page run in one shell, in order, in a copy of the checkout that 
 loopback network of their own (reader.sh). Each command ends with 0, or with 1 if the page shows a violation.
 Where a block of text follows, it is what they print: `…` stands for whatever a line, or the lines, say there. What
 needs a package that is not installed is told and left out. A block of Python that begins with `# NAME.py` is saved
-under that name first.
+under that name first. A block that begins with `# Needs …`, such as other machines, is reported and left out.
 Scenarios are valid, and options that the text names beside a command stand in its --help.
 """
 
@@ -33,7 +33,8 @@ FOLLOWED_ELSEWHERE = ("docs/tutorials/add_a_protocol.md", "docs/how-to/operate.m
                       "docs/reference/built_in_protocols.md", "docs/tutorials/python_protocol.md",
                       "docs/tutorials/replicated_register.md", "docs/how-to/upgrade.md",
                       "docs/how-to/change_members.md", "docs/how-to/back_up.md", "docs/how-to/recover.md",
-                      "docs/tutorials/first_deployment.md")
+                      "docs/tutorials/first_deployment.md", "docs/how-to/test_in_cpp.md")
+NEEDS = "# Needs "
 # Words of ./lockstep that are none of the program.
 OTHER_WORDS = ("demo", "test", "plot", "reproduce", "study", "mutants", "new", "install", "package", "node", "ctl",
                "agenda", "wheel", "serve", "saturate", "library", "cluster", "evaluate", "docs")
@@ -56,7 +57,7 @@ def own_space():
 def checkout(folder, programs, blocks):
     """What a reader has who has built everything, but for the sources; and the blocks as files."""
     made = ["__pycache__", "runs", "sweeps", "fuzz"]
-    for name in ("docs", "deploy", "plots", "results", "scenarios", "sdk", "tools"):
+    for name in ("clients", "docs", "deploy", "plots", "results", "scenarios", "sdk", "tools"):
         # The results of a study link to the scenarios of their checkout, which may be gone.
         ignored = shutil.ignore_patterns(*made, *["studies"] * (name == "results"))
         shutil.copytree(ROOT / name, folder / name, ignore=ignored)
@@ -108,9 +109,15 @@ def check_block(checks, notes, number, block, shown):
         checks.that(matches(shown.text, printed), f"{shown}: it is what the commands print", printed[:3000])
 
 
+def left_out(page):
+    return [block for block in page.blocks if block.text.startswith(NEEDS)]
+
+
 def follow(checks, space, programs, page):
     """One page from its first block to its last."""
-    commands = [block for block in page.blocks if block.tag == "sh"]
+    for block in left_out(page):
+        print(f"left out: {block} needs {block.lines[0].removeprefix(NEEDS)}")
+    commands = [block for block in page.blocks if block.tag == "sh" and block not in left_out(page)]
     if not commands or page.name in FOLLOWED_ELSEWHERE:
         return
     shown = {before: block for before, block in zip(page.blocks, page.blocks[1:])
@@ -161,7 +168,8 @@ def help_of(program, *words):
 
 def check_options(checks, program, page):
     """Options that the text names beside a command of the program, or of a node, are there."""
-    for number, text in page.code():
+    not_run = [(block.line, line) for block in left_out(page) for line in block.text.replace("\\\n", "").splitlines()]
+    for number, text in [*page.code(), *not_run]:
         command = re.match(r"(?:\./)?lockstep(d|ctl)?((?: [a-z]+)*)(?= |$)", text)
         options = set(re.findall(r"(?<= )--?[a-z][\w.-]*", text)) - {"--help"}
         words = command[2].split() if command else []
