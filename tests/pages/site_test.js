@@ -18,6 +18,8 @@ async function read(page) {
   assert.match(await search(page, 'How do I renew a certificate?'), /deploy\/index\.html/);
   assert.match(await search(page, 'lockstepctl: no server answers'), /troubleshooting\.html/);
   assert.match(await search(page, '--stop-at'), /commands\.html/);
+  assert.match(await search(page, 'replace failed node'), /change_members\.html/, 'synonyms count');
+  assert.match(await search(page, 'ratio of reads to writes'), /^\S*tasks\.html/, 'a table row is found');
   assert.match(await search(page, 'before upgrading'), /upgrade\.html/);
   await page.locator('.md-search-result__item a[href*="upgrade.html#before"]').click();
   await page.waitForURL(/upgrade\.html#before-you-upgrade/);
@@ -29,6 +31,9 @@ async function readOnPhone(page, start) {
     assert.equal(await page.evaluate(overflow), 0, `${name} fits a phone`);
     assert.ok(await page.evaluate(() => [...document.images].every((image) => image.naturalWidth > 0)));
   }
+  await page.goto(new URL('reference/configuration.html', start).href);
+  assert.ok(await page.evaluate(() => [...document.querySelectorAll('td')].every((cell) =>
+    cell.getBoundingClientRect().right <= innerWidth)), 'the tables of keys need no scrolling');
   await page.click('.md-header__button[for=__search]');
   assert.match(await search(page, 'disk is full'), /deploy\/index\.html/);
 }

@@ -5,6 +5,7 @@ lead links to source files to a copy, and fail the build if a link or an anchor 
 """
 
 import html
+import itertools
 import json
 import posixpath
 import re
@@ -25,6 +26,10 @@ from sources import Sources  # noqa: E402
 
 ROOT = Path(__file__).resolve().parents[2]
 THEME_LICENCE = Path("/usr/share/doc/mkdocs-material/copyright")
+# For the search, by the sections of the index. Most readers ask how to do something, and results, explanations and the
+# contributors' pages mention everything.
+WEIGHTS = {"Start here": 1.3, "How-to guides": 1.3, "Deployment": 1.3, "Protocols": 0.8, "Explanation": 0.8,
+           "Studies and results": 0.6, "For contributors": 0.5}
 
 
 @dataclass
@@ -101,15 +106,35 @@ def plain(markup: str) -> str:
     return " ".join(html.unescape(re.sub(r"<[^>]*>", "", spaced)).split())
 
 
+def lines_of(markup: str) -> str:
+    """One line of text for each paragraph, list item, table row and line of code, with its indented continuation."""
+    markup = re.sub(r"<pre.*?</pre>", lambda code: re.sub(r"\n(?= {0,2}\S)", "</p> ", code[0]), markup, flags=re.S)
+    return "\n".join(filter(None, map(plain, re.split(r"</(?:p|li|tr|pre)>", markup))))
+
+
+def search_weight(page: Any) -> float:
+    if page.file.src_uri == INDEX:
+        return 0.5
+    if not page.ancestors:  # the README, installing, common tasks and troubleshooting
+        return 1.3
+    return 0.6 if page.file.src_uri.startswith("scenarios/README") else WEIGHTS.get(page.ancestors[-1].title, 1)
+
+
 def add_sections(content: str, page: Any) -> None:
-    """Long lists of results and the contributors' pages mention everything, so the search ranks them lower."""
     name = page.file.src_uri
-    is_minor = name.startswith(("results/", "scenarios/README")) or name == INDEX or any(
-        section.title == "For contributors" for section in page.ancestors)
     found = re.findall(r'<h\d id="([^"]+)">(.*?)</h\d>(.*?)(?=<h\d id=|\Z)', content, re.S)
     build.anchors[name] = {anchor for anchor, _, _ in found}
     build.sections += [{"page": page.file.url, "title": plain(found[0][1]), "anchor": anchor, "heading": plain(heading),
-                        "text": plain(text), "weight": 0.6 if is_minor else 1} for anchor, heading, text in found]
+                        "text": lines_of(text), "weight": search_weight(page)} for anchor, heading, text in found]
+
+
+def with_labels(table: re.Match[str]) -> str:
+    """Gives each cell of a wide table of text its column's name, so that a phone can show a row as a paragraph."""
+    names = [html.escape(plain(cell)) for cell in re.findall(r"<th\b[^>]*>(.*?)</th>", table[0], re.S)]
+    if len(names) < 3 or re.search(r"<th [^>]*right", table[0]):
+        return table[0]
+    labels = itertools.cycle(names)
+    return re.sub(r"<td\b", lambda _: f'<td data-label="{next(labels)}"', table[0]).replace(">", " data-stacked>", 1)
 
 
 def on_page_content(content: str, page: Any, **_: Any) -> str:
@@ -119,6 +144,7 @@ def on_page_content(content: str, page: Any, **_: Any) -> str:
     # In a table, GitHub also drops the backslash before a bar that is within code.
     content = re.sub(r"<td.*?</td>", lambda cell: cell[0].replace(r"\|", "|"), content)
     add_sections(content, page)
+    content = re.sub(r"<table>.*?</table>", with_labels, content, flags=re.S)
     return re.sub(r'(<(?:a|img) [^>]*?\b(?:href|src)=")(/[^"#]*)',
                   lambda match: match[1] + posixpath.relpath(match[2], f"/{folder}"), content)
 

@@ -1,10 +1,22 @@
 // Answers the queries of the theme's search box, in place of the theme's own worker. That worker cannot start in a page
 // that is opened as a file, builds an index for seconds on every page, and ranks one rare word above a section that
-// has all words of a question. This search scans the sections for each query, and ranks them with BM25.
+// has all words of a question. This search scans the sections for each query, and ranks them with BM25 and by
+// how much of the query stands in one paragraph or table row.
 'use strict';
 (() => {
-  const FILLERS = new Set(('a an and are as at be by can do does for from how i if in is it me mean my of on or ' +
-                           'should so that the there this to what when where which who why with').split(' '));
+  const FILLERS = new Set(('a an and are as at be by can did do does for from get happen happens has have how i if ' +
+                           'in into is it make me mean means must my need of on or our out should so that the there ' +
+                           'this to use want way we what when where which who why will with you').split(' '));
+  // Readers and the manual often have different words for one thing. A synonym counts less than the word itself.
+  const SYNONYMS = ['packet message', 'node member machine server replica', 'dead failed crashed', 'kill crash',
+    'region datacenter datacentre site zone', 'plot graph figure chart', 'bug finding violation failure',
+    'ignore suppress skip exclude', 'reproduce repeat replay rerun', 'shrink minimise minimize reduce', 'core cpu job',
+    'memory ram', 'token password credential secret', 'renew rotate', 'remove delete', 'tls https ssl encrypt',
+    'loss lose drop', 'latency delay', 'skew drift', 'downgrade rollback', 'byzantine malicious traitor',
+    'check invariant assertion property', 'setting configuration config option parameter', 'largest maximum max',
+    'disable off', 'folder directory', 'address ip', 'licence license',
+    'analyse analyze', 'colour color'].map((group) => group.split(' '));
+  const SYNONYM_WEIGHT = 0.6;
   const escaped = (text) => text.replace(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
   const wordsOf = (text) => text.toLowerCase().match(/[a-z\d_]+/g) || [];
   const spaced = (text) => ` ${wordsOf(text).join(' ')} `;
@@ -15,32 +27,65 @@
     return stem + (isLast && word.length > 2 ? '\\w*' : `(?:${stem.at(-1)}?(?:ing|ed)|[eds]|es|y|ies|ures?|ments?)?`);
   }
 
+  // The forms of a word and of its synonyms, as regular expressions.
+  function termOf(word, isLast) {
+    const own = formsOf(word, isLast), isForm = (other) => new RegExp(`^${formsOf(other, false)}$`).test(word);
+    const others = SYNONYMS.filter((group) => group.some(isForm)).flat().filter((other) => !isForm(other));
+    const synonyms = others.map((other) => formsOf(other, false));
+    return {own, any: [own, ...synonyms].join('|')};
+  }
+
+  // A function that counts a term in a text of `spaced`.
+  function counterOf({own, any}) {
+    const patterns = [own, any].map((forms) => new RegExp(` (?:${forms})(?= )`, 'g'));
+    return (text) => {
+      const all = text.match(patterns[1])?.length ?? 0;
+      const exact = all && (text.match(patterns[0])?.length ?? 0);
+      return exact ? exact + SYNONYM_WEIGHT * (all - exact) : SYNONYM_WEIGHT * Math.sign(all);
+    };
+  }
+
+  // The paragraph or table row that, with its headings, has the largest share of the query.
+  function bestLine(section, terms) {
+    const shares = section.lineWords.map((line) => terms.reduce((sum, {count, share}) => sum + share *
+      Math.min(1, Math.max(count(line), 0.8 * Math.min(1, count(section.headingWords + section.titleWords)))), 0));
+    const share = Math.max(...shares);
+    return {share, line: section.text.split('\n')[shares.indexOf(share)]};
+  }
+
+  // The share of a heading's words that the query has. A heading that says nothing else is likely the answer.
+  function headingShare(section, terms) {
+    const words = wordsOf(section.heading).filter((word) => word.length > 1 && !FILLERS.has(word));
+    return words.filter((word) => terms.some(({count}) => count(` ${word} `))).length / Math.max(words.length, 3);
+  }
+
   function rank(sections, words, query) {
     const phrase = spaced(query), name = /^[\w./-]*[_./-]\w+$/.exec(query.trim())?.[0];
     const meanLength = sections.reduce((sum, section) => sum + section.words.length, 0) / sections.length;
-    const ranked = sections.map((section) => ({section, score: 0, matched: 0}));
-    let total = 0;
-    for (const forms of words) {
-      const pattern = new RegExp(` ${forms}(?= )`, 'g');
-      const count = (text) => text.match(pattern)?.length ?? 0;
+    const ranked = sections.map((section) => ({section, score: 0}));
+    const terms = words.map(counterOf).map((count) => {
       const counts = sections.map((section) => count(section.words));
-      const rarity = Math.log(1 + sections.length / (1 + counts.filter(Boolean).length));
-      total += rarity;
+      const rarity = Math.log(1 + sections.length / (1 + counts.filter((number) => number >= 1).length));
       ranked.forEach((one, index) => {
         const {words: text, headingWords, titleWords} = one.section;
-        const inText = 2.2 * counts[index] / (counts[index] + 0.6 + 0.6 * text.length / meanLength);
-        const score = inText + (count(headingWords) ? 1.5 : 0) + (count(titleWords) ? 0.8 : 0);
-        one.score += rarity * score;
-        if (score) one.matched += rarity;
+        const inText = 2.2 * counts[index] / (counts[index] + 0.9 + 0.3 * text.length / meanLength);
+        one.score += rarity * (inText + 1.5 * Math.min(1, count(headingWords)) + 0.8 * Math.min(1, count(titleWords)));
       });
-    }
-    for (const one of ranked) {
-      const {weight, page, text} = one.section;
-      one.score *= weight * (one.matched / total) ** 2 * (one.section.words.includes(phrase) ? 1.6 : 1);
+      return {count, rarity};
+    });
+    const total = terms.reduce((sum, {rarity}) => sum + rarity, 0);
+    for (const term of terms) term.share = term.rarity / total;
+    const best = (some, number) => some.sort((a, b) => b.score - a.score).slice(0, number);
+    const candidates = best(ranked.filter((one) => one.score > 0), 300);
+    for (const one of candidates) {
+      const {weight, page, text} = one.section, {share, line} = bestLine(one.section, terms);
+      one.line = line;
+      one.score *= weight * share ** 2 * (1 + headingShare(one.section, terms) ** 2);
+      if (one.section.words.includes(phrase)) one.score *= 1.6;
       // Somebody who types only a flag or a key wants that spelling, and most likely its definition.
       if (name && text.includes(name)) one.score *= page.includes('/reference/') ? 5 : 2;
     }
-    return ranked.filter((one) => one.score > 0).sort((a, b) => b.score - a.score).slice(0, 60);
+    return best(candidates, 60);
   }
 
   // The passage of the text that has the most different words of the query.
@@ -49,7 +94,7 @@
     const variety = hits.map(({index}, first) => new Set(hits.slice(first, first + 12)
       .filter((hit) => hit.index < index + 110).map((hit) => hit[0].toLowerCase())).size);
     const best = hits[variety.indexOf(Math.max(...variety))]?.index ?? 0;
-    const start = best < 30 ? 0 : text.indexOf(' ', best - 30) + 1;
+    const start = best < 60 ? 0 : text.indexOf(' ', best - 30) + 1;
     return (start ? '… ' : '') + text.slice(start, start + 220);
   }
 
@@ -58,17 +103,17 @@
     // A name such as --stop-at or network.latency stays one term.
     const all = query.split(/\s+/).map((term) => wordsOf(term).join(' ')).filter(Boolean);
     const telling = all.filter((word) => !FILLERS.has(word));
-    const words = (telling.length ? telling : all).map((word) => formsOf(word, word === all.at(-1)));
+    const words = (telling.length ? telling : all).map((word) => termOf(word, word === all.at(-1)));
     if (!words.length) return [];
-    const pattern = new RegExp(`\\b(${words.join('|').replaceAll(' ', '\\W+')})\\b`, 'gi');
+    const pattern = new RegExp(`\\b(${words.map(({any}) => any).join('|').replaceAll(' ', '\\W+')})\\b`, 'gi');
     const marked = (text) => text.split(pattern)
       .map((part, index) => index % 2 ? `<mark data-md-highlight>${part}</mark>` : escaped(part)).join('');
     const pages = new Map();
-    for (const {section, score} of rank(sections, words, query)) {
-      const {page, title, anchor, heading, text} = section;
+    for (const {section, score, line} of rank(sections, words, query)) {
+      const {page, title, anchor, heading} = section;
       // The theme folds away the sections that score less than their page.
       if (!pages.has(page)) pages.set(page, [{location: page, title: marked(title), text: '', score: 0.8 * score}]);
-      pages.get(page).push({location: `${page}#${anchor}`, title: marked(heading), text: marked(passage(text, pattern)),
+      pages.get(page).push({location: `${page}#${anchor}`, title: marked(heading), text: marked(passage(line, pattern)),
                             score});
     }
     return [...pages.values()].map((results) => results.map((result) => ({...result, terms: {}})));
@@ -81,7 +126,7 @@
     document.head.append(Object.assign(document.createElement('script'), {src, onload, onerror}));
   }).then(() => window.manualSections.map((section) => ({
     ...section, words: spaced(`${section.heading} ${section.text}`), headingWords: spaced(section.heading),
-    titleWords: spaced(section.title),
+    titleWords: spaced(section.title), lineWords: section.text.split('\n').map(spaced),
   })));
 
   const [SETUP, READY, QUERY, RESULT] = [0, 1, 2, 3];
