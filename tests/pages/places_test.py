@@ -21,6 +21,7 @@ from support import Checks  # noqa: E402
 PATH = re.compile(r"[A-Za-z_][\w.*<>-]*(/[\w.*<>-]+)+/?")
 TAGS = ("sh", "text", "json", "jsonc", "cpp", "cmake", "sql", "python", "go", "diff")
 GUIDE_WORDS = 900  # a guide should have about 800
+README_WORDS = 1250
 # Installing, upgrading, and the contributors' pages.
 LONG_GUIDES = ("install", "upgrade", "build_and_test", "work_on_the_fuzzer")
 
@@ -77,6 +78,12 @@ def check_length(checks, page):
     words = len(text.split())
     checks.that(words <= GUIDE_WORDS, f"{page.name}: has at most {GUIDE_WORDS} words",
                 f"it has {words}; move its rules to docs/reference, or make a guide for each of its goals")
+
+
+def check_readme(checks):
+    words = len(re.sub(r"<!--.*?-->", "", (ROOT / "README.md").read_text(encoding="utf-8")).split())
+    checks.that(words <= README_WORDS, f"README.md: has at most {README_WORDS} words",
+                f"it has {words}; move details to the manual")
 
 
 def check_index(checks):
@@ -176,6 +183,7 @@ def main():
         check_blocks(checks, pages[name])
         check_seeds(checks, pages[name])
         check_length(checks, pages[name])
+    check_readme(checks)
     check_index(checks)
     check_subcommands(checks)
     check_glossary(checks)
