@@ -1,6 +1,6 @@
 // The records of a journal: the inputs of one node's state machine, with a digest of each step.
-// net/journal writes them, sim/real/journal replays them, and docs/how-to/journal.md gives the
-// format.
+// net/journal writes them, sim/real/journal replays them, and docs/reference/journals.md gives
+// the format.
 #pragma once
 
 #include <cstddef>

@@ -39,7 +39,7 @@ class Scanner {
         reason + ". Records at or after this offset were durable and may have been " +
         "acknowledged, so the log is not used and nothing is changed: if a majority of the " +
         "members have their data, keep a copy of this data directory, empty it and start the " +
-        "node; otherwise see docs/how-to/operate.md. Do not restore an older copy");
+        "node; otherwise see docs/how-to/recover.md. Do not restore an older copy");
   }
 
   // Only one is made ahead, and only when the one before it is in use.

@@ -70,7 +70,7 @@ void name_differing(const PartCensus& part, const std::string& title, std::set<N
       differing.insert({member, other});
       problems.push_back(
           fmt::format("members {} and {}: their contents of {} differ, and no majority has shown "
-                      "which is right; let all voters run, and see docs/how-to/operate.md",
+                      "which is right; let all voters run, and see docs/how-to/recover.md",
                       member.value(), other.value(), title));
     }
   }

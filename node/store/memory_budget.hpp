@@ -1,5 +1,5 @@
 // MemoryBudget: one limit for the data that all services of a node keep in memory
-// (docs/how-to/operate.md).
+// (docs/reference/memory.md).
 //
 // The member that takes a request applies the limit. The others must store whatever it accepts, so
 // members report their budgets and usage to each other, and the least favourable figures count.

@@ -1,4 +1,4 @@
-// The limits that follow from a member's memory (docs/how-to/operate.md).
+// The limits that follow from a member's memory (docs/reference/memory.md).
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // The table of the scenario features that each kind of real node supports. The refusals and notes
-// of a run come from this table, and so does the table in docs/how-to/run_on_real_nodes.md.
+// of a run come from this table, and so does the table in docs/reference/real_nodes.md.
 // Limits of a single protocol in lockstepd are in that protocol's folder in node/harness/protocols.
 #pragma once
 

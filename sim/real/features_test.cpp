@@ -49,7 +49,7 @@ std::string refusal_by(Backend backend, const std::string& members, std::size_t 
 }
 
 TEST_CASE("real nodes: the manual shows the table of features") {
-  const std::string path = "docs/how-to/run_on_real_nodes.md";
+  const std::string path = "docs/reference/real_nodes.md";
   const std::string header = "| Feature | Generic node | `lockstepd` |\n|---|---|---|\n";
   std::ifstream in(path);
   std::string page{std::istreambuf_iterator<char>(in), {}};

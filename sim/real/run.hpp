@@ -1,5 +1,5 @@
 // Runs a scenario of any protocol on generic nodes: processes on this machine, or on other hosts
-// over ssh. docs/how-to/run_on_real_nodes.md describes what is real and what is emulated.
+// over ssh. docs/reference/real_nodes.md describes what is real and what is emulated.
 #pragma once
 
 #include <cstdint>

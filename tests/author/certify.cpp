@@ -1,4 +1,4 @@
-// The example of docs/how-to/test_byzantine_protocols.md. A leader collects a quorum of signed
+// The example of docs/how-to/test_byzantine_in_cpp.md. A leader collects a quorum of signed
 // votes for its value, and every node that sees this certificate decides the value.
 #include <lockstep.hpp>
 

@@ -70,12 +70,11 @@ def check_seeds(checks, page):
 
 
 def check_length(checks, page):
-    """A guide stays short. Its commands and their output count, but a table that a program generates does not."""
+    """A guide stays short. Its commands and their output count."""
     path = pathlib.Path(page.name)
     if path.parent.name != "how-to" or path.stem in LONG_GUIDES:
         return
-    text = re.sub(r"<!-- Generated .*-->\n\n(\|.*\n)+", "", (ROOT / path).read_text(encoding="utf-8"))
-    words = len(text.split())
+    words = len((ROOT / path).read_text(encoding="utf-8").split())
     checks.that(words <= GUIDE_WORDS, f"{page.name}: has at most {GUIDE_WORDS} words",
                 f"it has {words}; move its rules to docs/reference, or make a guide for each of its goals")
 

@@ -1,5 +1,5 @@
 // Recognises the rows of a spreadsheet that are not measurements: titles, units and summaries.
-// lockstep/_plots/table_layout.py follows the same rules, which docs/how-to/analyse.md describes.
+// lockstep/_plots/table_layout.py follows the same rules; see docs/reference/statistics.md.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 // The outline of a paper: its title and its subsections, each with its plots and the results that
-// they show. `lockstep evaluate` writes one. docs/how-to/share_results.md has the keys.
+// they show. `lockstep evaluate` writes one. docs/reference/reports.md has the keys.
 #pragma once
 
 #include <filesystem>

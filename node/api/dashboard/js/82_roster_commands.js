@@ -1,4 +1,4 @@
-// What an operator does to the membership (docs/how-to/operate.md). The nodes judge a change; the page tells what they answer.
+// What an operator does to the membership (docs/how-to/change_members.md). The nodes judge a change; the page tells what they answer.
 
 const highestId = 1000;
 const membersPath = '/v1/admin/members?forward=1';
