@@ -1,5 +1,5 @@
 -- A key-value store on Tarantool with a minimal HTTP interface. Only n1 accepts writes.
--- Usage: tarantool tarantool_store.lua NAME ADDRESS,… [async]
+-- Usage: tarantool tarantool_store.lua NAME ADDRESS,… [async] [force]
 
 box.cfg {
   listen = 3301,
@@ -8,6 +8,7 @@ box.cfg {
   replication_synchro_quorum = 2,
   read_only = arg[1] ~= "n1",
   wal_mode = "fsync",
+  force_recovery = arg[4] == "force", -- the manual's remedy for a log with a damaged end
   memtx_memory = 32 * 2 ^ 20,
   feedback_enabled = false,
 }
