@@ -230,6 +230,8 @@ supervisor_test(programs.released default released/commands_test.py WITH program
 simulator_test(released.scenarios default released/scenarios_test.py)
 simulator_test(tables default plots/table_layout_test.py PACKAGES plot)
 simulator_test(scenario_schema default scenarios/compare_schema.py)
+simulator_test(scenario_keys default scenarios/declared_keys.py)
+simulator_test(scenario_help default scenarios/help_test.py)
 simulator_test(paper.wan_elections default golden/paper.py)
 simulator_test(elections_under_loss default golden/loss.py)
 foreach(script agree constant ping platforms reordering storm)

@@ -11,6 +11,7 @@ NAME consists of lower-case letters, digits and underscores. docs/tutorials/add_
 
 import argparse
 import ast
+import json
 import keyword
 import os
 import re
@@ -33,6 +34,7 @@ TEMPLATES = ROOT / "tools" / "new"
 REGISTRY = ROOT / "sim" / "protocols" / "built_in.cpp"
 SCHEMA = ROOT / "scenarios" / "scenario.schema.json"
 SCHEMA_RULE = TEMPLATES / "schema_rule.json"
+PROJECT_SCHEMA = ".lockstep/scenario.schema.json"
 WORKFLOW = ".github/workflows/lockstep.yml"
 COLUMNS = 100
 
@@ -123,9 +125,21 @@ def with_protocol(registry: str, name: str) -> str:
 def with_rule(schema: str, name: str) -> str:
     """The schema of scenario files, for editors, with one more protocol and what may be said of it."""
     rule = ",\n" + renamed(SCHEMA_RULE.read_text(encoding="utf-8"), name).rstrip("\n")
-    schema = re.sub(r'("protocol": \{"anyOf": \[\{"enum": \[[^]]*)\]', rf'\1, "{name}"]', schema, count=1)
+    if name not in json.loads(schema)["properties"]["protocol"]["anyOf"][0]["enum"]:
+        schema = re.sub(r'("protocol": \{"anyOf": \[\{"enum": \[[^]]*)\]', rf'\1, "{name}"]', schema, count=1)
     end = schema.index('\n  ],\n  "definitions"')  # of allOf
     return schema[:end] + rule + schema[end:]
+
+
+def with_schema_key(scenario: str, schema: str) -> str:
+    """A scenario that tells editors where its schema is."""
+    return scenario.replace('  "format": 1,\n', f'  "$schema": "{schema}",\n  "format": 1,\n', 1)
+
+
+def with_own_schema(files: dict[Path, str], folder: Path, schema: str) -> dict[Path, str]:
+    """A project with a copy of the schema, which works offline and on other machines."""
+    first = folder / "first.json"
+    return files | {first: with_schema_key(files[first], f"./{PROJECT_SCHEMA}"), folder / PROJECT_SCHEMA: schema}
 
 
 def with_tables(page: str, name: str) -> str:
@@ -195,6 +209,8 @@ def make_inside(name: str) -> str:
     refuse_bad_name(name)
     files = {ROOT / renamed(str(place), name): renamed(for_inside((TEMPLATES / place).read_text("utf-8")), name)
              for place in templates() if place.parts[0] != "outside"}
+    first = ROOT / "scenarios" / name / "first.json"
+    files[first] = with_schema_key(files[first], f"../{SCHEMA.name}")
     changed = {path: change(path.read_text(encoding="utf-8"), name) for path, change in LISTS.items()}
     write_all(files)
     for path, text in changed.items():
@@ -238,7 +254,10 @@ def make_outside(name: str, folder: Path) -> str:
         if INSTALLED and PREFIX != Path("/usr"):
             text = text.replace("(Lockstep REQUIRED)", f"(Lockstep REQUIRED HINTS [=[{PREFIX}]=])")
         files[folder / renamed(place.name, name)] = text
-    write_all(files)
+    schema = SCHEMA.read_text(encoding="utf-8")
+    # The rules of a built-in protocol do not apply to a protocol that replaces it.
+    schema = with_rule(schema.replace(f'{{"const": "{name}"}}', "false"), name)
+    write_all(with_own_schema(files, folder, schema))
     return (f"made {folder}: its README.md says how to build and run it\n"
             f"read: {MANUAL / 'tutorials' / 'add_a_protocol.md'}")
 
@@ -272,7 +291,7 @@ def make_python(name: str, folder: Path) -> str:
     refuse_used_folder(folder)
     files = {folder / renamed(file, name): renamed(text, name) for file, text in texts.items()}
     files |= python_library(folder) | ci_files(name, folder, "python", "__pycache__/")
-    write_all(files)
+    write_all(with_own_schema(files, folder, SCHEMA.read_text(encoding="utf-8")))
     scenario = shlex.quote(os.path.relpath(folder / "first.json"))
     return (f"made {folder}, with the protocol in {name}.py and a GitHub workflow in {WORKFLOW}\n"
             f"test it: pytest {shlex.quote(os.path.relpath(folder))}\nrun it: {COMMAND} run {scenario}\n"
@@ -289,7 +308,7 @@ def make_go(name: str, folder: Path) -> str:
     files |= {folder / GO_LIBRARY.name / path.name: path.read_text(encoding="utf-8")
               for path in sorted(GO_LIBRARY.iterdir()) if not path.name.endswith("_test.go")}
     files |= ci_files(name, folder, "go", f"/{name}")
-    write_all(files)
+    write_all(with_own_schema(files, folder, SCHEMA.read_text(encoding="utf-8")))
     place = Path(os.path.relpath(folder))
     missing = "" if shutil.which("go") else "\ninstall Go 1.19 or later first, such as Debian's package golang-go"
     return (f"made {folder}, with the protocol in main.go and a GitHub workflow in {WORKFLOW}{missing}\n"

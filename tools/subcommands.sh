@@ -73,11 +73,31 @@ names_python_file() {
   return 1
 }
 
+# For `help WORD…`: whether the words name a subcommand.
+is_subcommand() {
+  local row
+  for row in "${rows[@]}"; do
+    read_row "$row"
+    if [[ $name == "$*" && -n $runner ]] && is_available; then return 0; fi
+  done
+  return 1
+}
+
+# Released versions printed the overview after any words, so an unknown flag is no error here.
+wants_overview() {
+  local word
+  for word in "$@"; do [[ $word != -* || $word =~ ^(--json|--help|-h)$ ]] || return 0; done
+  (($# == 0))
+}
+
 dispatch() {
   local row found='' words=1
   case ${1:-} in
     '') help >&2; exit 64 ;;
-    help | -h | --help) help; exit ;;
+    -h | --help) help; exit ;;
+    help)
+      if wants_overview "${@:2}"; then help; exit; fi
+      if is_subcommand "${@:2}"; then set -- "${@:2}" --help; fi ;;
   esac
   for row in "${rows[@]}"; do
     case $row in

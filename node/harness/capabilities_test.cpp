@@ -128,5 +128,12 @@ TEST_CASE("what differs is said") {
   CHECK(list[2].find("disk.latency: ") == 0);
 }
 
+TEST_CASE("a key that lockstepd ignores is reported, unless it has its default") {
+  CHECK(differences(with(R"(,"config":{"lease_margin_percent":10})")).empty());
+  const auto list = differences(with(R"(,"config":{"lease_margin_percent":20})"));
+  REQUIRE(list.size() == 1);
+  CHECK(list[0].find("config.lease_margin_percent: ignored") == 0);
+}
+
 }  // namespace
 }  // namespace lockstep::processes

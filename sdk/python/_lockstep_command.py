@@ -126,7 +126,12 @@ def main() -> NoReturn:
         describe_installation()
         become(checkout_command, *words)
     rows = read_table()
-    if not words or words[0] in ("help", "-h", "--help"):
+    # Released versions printed the overview after any words, so an unknown flag is no error here.
+    wants_overview = words[:1] == ["help"] and (len(words) == 1 or any(
+        word.startswith("-") and word not in ("--json", "--help", "-h") for word in words))
+    if words[:1] == ["help"] and any(row.where == "anywhere" and row.name.split() == words[1:] for row in rows):
+        words = [*words[1:], "--help"]
+    if not words or words[0] in ("-h", "--help") or wants_overview:
         (sys.stdout if words else sys.stderr).write(help_text(rows))
         sys.exit(0 if words else USAGE)
     describe_installation()

@@ -115,5 +115,14 @@ TEST_CASE("real nodes: a difference is reported once") {
   CHECK(lines == std::vector<std::string>{"crash: torn writes are not injected"});
 }
 
+TEST_CASE("real nodes: a key that only the simulator uses is reported") {
+  std::vector<std::string> lines;
+  add_differences(raft_scenario_with(R"("network":{"headers":true,"full_signatures":false},
+                                        "config":{"lease_margin_percent":20})"),
+                  Backend::generic, lines);
+  CHECK(lines ==
+        std::vector<std::string>{"network.headers: ignored; only the simulator uses this setting"});
+}
+
 }  // namespace
 }  // namespace lockstep::real

@@ -9,6 +9,8 @@
 #include "sim/real/features.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/fault_spec.hpp"
+#include "sim/scenario/key_catalog.hpp"
+#include "sim/scenario/parse_parts.hpp"
 
 namespace lockstep::real {
 namespace {
@@ -80,6 +82,12 @@ void add_differences(const sim::Scenario& scenario, Backend backend,
     if (support.level != Support::Level::differs) continue;
     const std::string line = fmt::format("{}: {}", name, support.text);
     if (std::count(differences.begin(), differences.end(), line) == 0) differences.push_back(line);
+  }
+  for (const sim::DeclaredKey& key : sim::keys_ignored_by_nodes(sim::parser_tables(), scenario)) {
+    if (backend == Backend::lockstepd)
+      differences.push_back(key.path + ": ignored; lockstepd does not get this setting");
+    else if (key.generic_nodes_ignore)
+      differences.push_back(key.path + ": ignored; only the simulator uses this setting");
   }
 }
 

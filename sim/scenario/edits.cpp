@@ -6,6 +6,7 @@
 
 #include "sim/scenario/capacities.hpp"
 #include "sim/scenario/exploration.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parser_tables.hpp"
 #include "sim/scenario/protocol_description.hpp"
@@ -17,11 +18,28 @@ namespace {
 constexpr Instant unreachable_time = Instant() + longest_duration * 2;
 constexpr std::uint64_t largest_edit_number = std::numeric_limits<std::int64_t>::max();
 
+constexpr key::Integer message_number{1, largest_edit_number};
+
+struct EditAction {
+  const char* name;
+  const char* type;  // null: the number of a message
+  const char* description;
+};
+
 // In the order of Edit::Kind.
-const std::vector<std::string>& edit_actions() {
-  static const std::vector<std::string> actions{"deliver", "delay", "drop",   "duplicate",
-                                                "fire",    "fault", "request"};
-  return actions;
+constexpr EditAction edit_actions[] = {
+    {"deliver", nullptr, "The message with this number arrives now, before any other event."},
+    {"delay", nullptr, "The message with this number arrives later."},
+    {"drop", nullptr, "The message with this number is lost."},
+    {"duplicate", nullptr, "A second copy arrives right after the message with this number."},
+    {"fire", "name", "The node's clock jumps ahead to the deadline of this timer, which fires."},
+    {"fault", "object", "Injects a [fault](reference/scenarios.md#faults) without a time."},
+    {"request", "object", "A client begins an operation, written as in `workload.script`."}};
+
+std::vector<std::string> edit_action_names() {
+  std::vector<std::string> names;
+  for (const EditAction& action : edit_actions) names.emplace_back(action.name);
+  return names;
 }
 
 std::size_t add_dormant_fault(Scenario& scenario, Fault fault) {
@@ -31,9 +49,14 @@ std::size_t add_dormant_fault(Scenario& scenario, Fault fault) {
 }
 
 void read_message_edit(Reader& reader, const Value& number, Edit& edit, Scenario& scenario) {
-  edit.message = number.integer(1, largest_edit_number);
-  edit.name = reader.string("message", "");
-  if (edit.kind == Edit::Kind::delay) edit.delay = reader.need("by").positive_duration();
+  edit.message = message_number.read(number);
+  key::read(reader, "message", key::string, edit.name,
+            {"Checks the type and link of the numbered message. Example: `\"append_entries from n1 "
+             "to n2\"`.",
+             "no check"});
+  if (edit.kind == Edit::Kind::delay)
+    edit.delay = key::get(reader, "by", key::positive_duration,
+                          {"How much later the message arrives.", "required with `delay`"});
   Burst burst;
   burst.kind = edit.kind == Edit::Kind::drop        ? Burst::Kind::lose
                : edit.kind == Edit::Kind::duplicate ? Burst::Kind::duplicate
@@ -45,7 +68,9 @@ void read_message_edit(Reader& reader, const Value& number, Edit& edit, Scenario
 
 void read_timer_edit(Reader& reader, const Value& timer, Edit& edit, Scenario& scenario) {
   edit.name = timer.string();
-  edit.node = read_node(reader.need("node"), scenario.nodes);
+  edit.node = read_node(
+      key::need(reader, "node", "node", {"The node whose timer fires.", "required with `fire`"}),
+      scenario.nodes);
   Fault fault;
   fault.action = ClockFault{{Target{Target::Kind::node, edit.node}}, milliseconds(1), {}};
   add_dormant_fault(scenario, std::move(fault));
@@ -80,16 +105,20 @@ void read_operation_edit(const Value& value, const ParseContext& context, Edit& 
 
 Edit read_edit(Reader reader, const ParseContext& context, Scenario& scenario) {
   Edit edit;
-  edit.step = reader.need("step").integer(0, largest_edit_number);
+  edit.step = key::get(reader, "step", key::Integer{0, largest_edit_number},
+                       "The edit follows this step. 0 means before the nodes start.");
   std::optional<Value> action;
-  for (std::size_t i = 0; i < edit_actions().size(); ++i) {
-    const auto value = reader.take(edit_actions()[i]);
+  for (std::size_t i = 0; i < std::size(edit_actions); ++i) {
+    const auto& [name, type, description] = edit_actions[i];
+    const auto value = type != nullptr ? key::take(reader, name, type, description)
+                                       : key::take(reader, name, message_number, description);
     if (!value) continue;
     if (action) value->fail_at_key("two actions in one edit; split it into two edits");
     action = value;
     edit.kind = static_cast<Edit::Kind>(i);
   }
-  if (!action) reader.fail("the edit has no action; add one, " + suggestion("", edit_actions()));
+  if (!action)
+    reader.fail("the edit has no action; add one, " + suggestion("", edit_action_names()));
   switch (edit.kind) {
     case Edit::Kind::fire: read_timer_edit(reader, *action, edit, scenario); break;
     case Edit::Kind::fault: read_fault_edit(*action, context, edit, scenario); break;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/suggest.hpp"
@@ -14,11 +15,29 @@ std::uint32_t read_count_or_unlimited(const Value& value) {
   return static_cast<std::uint32_t>(value.integer(0, Exploration::max_count));
 }
 
+struct CountOrUnlimited {
+  using Read = std::uint32_t;
+  static key::Form form() { return {.type = "number or `unlimited`", .is_structured = true}; }
+  static Read read(const Value& value) { return read_count_or_unlimited(value); }
+  static Json show(Read count) { return count; }
+};
+
 void read_explored_timers(Reader& reader, Exploration& plan) {
-  plan.timers_wait = reader.boolean("timers_wait", false);
-  plan.frozen_clocks = reader.choice("clocks", {"timers", "frozen"}, 0) == 1;
-  plan.ordered_timers = reader.choice("timer_order", {"any", "deadline"}, 0) == 1;
-  const auto timers = reader.take("timers");
+  key::read(
+      reader, "timers_wait", key::boolean, plan.timers_wait,
+      "Timers fire only when no message or sync is pending. This models a synchronous network.");
+  key::read(reader, "clocks", key::choice("timers", "frozen"), plan.frozen_clocks,
+            "With `frozen`, a firing leaves the clock unchanged. This saves many states if the "
+            "machines use the time only to set timers.");
+  key::read(reader, "timer_order", key::choice("any", "deadline"), plan.ordered_timers,
+            "With `deadline`, each node's timers fire [in the order of their "
+            "deadlines](reference/exploration.md#the-order-of-timers).");
+  const auto timers =
+      key::take(reader, "timers", "number or object",
+                {"How often each timer may fire at each node: a number or `unlimited`. In an "
+                 "object such as `{\"election\": 2}`, timers that are not listed never fire. "
+                 "Timers that differ only in their arguments share a count.",
+                 "once each"});
   if (!timers) return;
   const bool by_name = timers->json().is_object();
   plan.other_timers = by_name ? 0 : read_count_or_unlimited(*timers);
@@ -28,22 +47,32 @@ void read_explored_timers(Reader& reader, Exploration& plan) {
 }
 
 void read_search_bounds(Reader& reader, Exploration& plan) {
-  const auto number = [&](const char* key, std::uint32_t& value, std::uint32_t most) {
-    if (const auto given = reader.take(key))
-      value = static_cast<std::uint32_t>(given->integer(0, most));
-  };
-  number("proposals", plan.proposals, Exploration::max_count);
-  if (const auto given = reader.take("losses")) plan.losses = read_count_or_unlimited(*given);
-  number("crashes", plan.crashes, Exploration::max_count);
-  number("wipes", plan.wipes, Exploration::max_count);
+  key::read(reader, "proposals", key::Integer{0, Exploration::max_count}, plan.proposals,
+            "Number of client writes for `raft` and `lamport`. Each goes to any node that accepts "
+            "it, at any time. Raft's writes have no session, so set `config.sessions` to `false`. "
+            "A [service](reference/services.md#exhaustive-search) gets reads too, and has another "
+            "default.");
+  key::read(reader, "losses", CountOrUnlimited(), plan.losses,
+            "Number of lost messages, or `unlimited`.");
+  key::read(reader, "crashes", key::Integer{0, Exploration::max_count}, plan.crashes,
+            "Number of crashes.");
+  key::read(reader, "wipes", key::Integer{0, Exploration::max_count}, plan.wipes,
+            "Number of further crashes that also empty the disk.");
   plan.restarts = plan.crashes + plan.wipes;
-  number("restarts", plan.restarts, Exploration::max_count);
-  number("max_term", plan.max_term, 1'000'000);
-  number("max_in_flight", plan.max_in_flight, 1'000'000);
-  number("max_depth", plan.max_depth, 1'000'000);
-  if (const auto given = reader.take("duplicates"))
-    plan.duplicates = read_count_or_unlimited(*given);
-  plan.immediate_syncs = reader.choice("syncs", {"any", "immediate"}, 0) == 1;
+  key::read(reader, "restarts", key::Integer{0, Exploration::max_count}, plan.restarts,
+            {"Number of restarts.", "`crashes` + `wipes`"});
+  key::read(reader, "max_term", key::Integer{0, 1'000'000}, plan.max_term,
+            {"Highest term that a node may enter.", "no limit"});
+  key::read(reader, "max_in_flight", key::Integer{0, 1'000'000}, plan.max_in_flight,
+            {"Most messages on one link.", "no limit"});
+  key::read(
+      reader, "max_depth", key::Integer{0, 1'000'000}, plan.max_depth,
+      {"Most transitions on a path. It cannot be combined with `--depth-first`.", "no limit"});
+  key::read(reader, "duplicates", CountOrUnlimited(), plan.duplicates,
+            "Number of additional deliveries. With `unlimited`, every message stays in the network "
+            "forever.");
+  key::read(reader, "syncs", key::choice("any", "immediate"), plan.immediate_syncs,
+            "With `immediate`, a write becomes durable within the same transition.");
 }
 
 void read_explored_request(const Value& item, const ParseContext& context, Exploration& plan) {
@@ -114,17 +143,27 @@ std::string read_role_name(const Value& value, const ProtocolFormat& format) {
 }
 
 void read_search_goals(Reader& reader, const ParseContext& context, Exploration& plan) {
-  const Reader goals = reader.object("goals");
+  const Reader goals =
+      key::object(reader, "goals",
+                  "Named states that must be reached: `{\"a commit\": {\"commit\": 2}}`. A goal "
+                  "needs running nodes that meet all of its conditions.");
   for (const auto& [name, value] : goals.value().members()) {
     Reader goal = value.object();
-    const auto role = goal.take("role");
-    plan.goals.push_back({name, role ? read_role_name(*role, context.format) : "",
-                          goal.integer("term", 0, 0, Exploration::unlimited),
-                          goal.integer("commit", 0, 0, Exploration::unlimited),
-                          goal.integer("nodes", 1, 1, context.nodes)});
+    key::has_free_name(goal, "NAME");
+    const auto role = key::take(goal, "role", "name", {"The role of the nodes.", "any role"});
+    std::string role_name = role ? read_role_name(*role, context.format) : "";
+    std::uint64_t term = 0, commit = 0, nodes = 1;
+    key::read(goal, "term", key::Integer{0, Exploration::unlimited}, term,
+              "The lowest term of the nodes.");
+    key::read(goal, "commit", key::Integer{0, Exploration::unlimited}, commit,
+              "The lowest commit index of the nodes.");
+    key::read(goal, "nodes", key::Integer{1, context.nodes, "`nodes`"}, nodes,
+              "The number of such nodes.");
+    plan.goals.push_back({name, std::move(role_name), term, commit, nodes});
     goal.finish();
   }
-  const auto sometimes = reader.take("sometimes");
+  const auto sometimes = key::take(reader, "sometimes", "list of conditions",
+                                   "The protocol's coverage conditions that must be met.");
   if (!sometimes) return;
   std::vector<std::string> own = context.format.witnesses;
   for (const std::string& general : with_those_of_the_world({}, true)) std::erase(own, general);
@@ -169,26 +208,47 @@ std::shared_ptr<const Exploration> read_exploration(Reader& top, const Scenario&
   }
   Reader reader = top.object("explore");
   plan->runs_first = reader.has("from");
-  plan->from = Instant() + reader.duration("from", {});
+  Duration from;
+  key::read(reader, "from", key::duration, from, {"Instant at which the search begins.", "none"});
+  plan->from = Instant() + from;
   read_explored_timers(reader, *plan);
   read_search_bounds(reader, *plan);
-  if (const auto requests = reader.take("requests")) {
+  if (const auto requests = key::take(
+          reader, "requests", "list",
+          {"Up to 32 requests, written as in `faults` but without a time: `[{\"campaign\": "
+           "[\"n1\", \"n2\"]}]`. Each is made at most once, at any time.",
+           "the later `at` requests in `faults` that name their nodes"})) {
     for (const Value& item : requests->items()) read_explored_request(item, context, *plan);
   } else {
     adopt_later_requests(scenario, *plan);
   }
   if (!reader.has("proposals")) adopt_workload(scenario, context, *plan);
-  if (const auto traitors = reader.take("traitors")) read_forgeries(*traitors, scenario, *plan);
-  const Reader only_to = reader.object("only_to");
+  if (const auto traitors = key::take(
+          reader, "traitors", "object",
+          "The messages that [Byzantine nodes](reference/exploration.md#traitors) may send."))
+    read_forgeries(*traitors, scenario, *plan);
+  const Reader only_to = key::object(
+      reader, "only_to",
+      "Delivers a type of message only to nodes in one role: `{\"prepared\": \"collecting\"}`.");
   for (const auto& [type, role] : only_to.value().members()) {
     require_message(type, role, context.format);
     plan->only_to[type] = read_role_name(role, context.format);
   }
-  plan->drop_ignored = reader.boolean("drop_ignored", false);
-  const auto history = reader.choice("history", {"ordered", "per_node", "none"}, 0);
+  key::read(reader, "drop_ignored", key::boolean, plan->drop_ignored,
+            "Enables a [reduction](reference/exploration.md#dropping-ignored-messages). It needs "
+            "an unordered network.");
+  std::size_t history = 0;
+  key::read(
+      reader, "history", key::choice("ordered", "per_node", "none"), history,
+      "With `per_node`, paths also merge if they differ only in how the nodes' requests, replies "
+      "and notices interleave. Use it only if no invariant depends on that order. With `none`, "
+      "they are not part of the state. Use it only if none of your own checks reads them.");
   plan->ordered_history = history != 1;
   plan->forgets_outputs = history == 2;
-  plan->check_end = reader.boolean("check_end", false);
+  key::read(
+      reader, "check_end", key::boolean, plan->check_end,
+      "Checks liveness and final invariants in [end states](reference/exploration.md#end-states), "
+      "and looks for [livelocks](reference/exploration.md#livelocks).");
   read_search_goals(reader, context, *plan);
   reader.finish();
   refuse_search_conflicts(reader, scenario, *plan);

@@ -7,6 +7,7 @@
 #include "sim/scenario/adversary.hpp"
 #include "sim/scenario/capacities.hpp"
 #include "sim/scenario/fault_estimates.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/scenario/units.hpp"
@@ -28,22 +29,40 @@ std::int32_t read_drift_limit(const Value& value) {
 
 FaultLimits read_limit_keys(Reader reader, const ParseContext& context) {
   FaultLimits limits;
-  for (const auto& [key, limit] :
-       {std::pair{"max_down", &limits.max_down}, std::pair{"max_crashed", &limits.max_crashed}}) {
-    if (const auto value = reader.take(key))
-      *limit = static_cast<std::uint32_t>(value->integer(0, UINT32_MAX));
-  }
-  limits.recovery_time = reader.duration("recovery_time", Duration());
-  if (const auto value = reader.take("never_fail")) {
+  key::read(
+      reader, "max_down", key::Integer{0, UINT32_MAX}, limits.max_down,
+      "The most nodes that are crashed, or have not started, at one time. A node counts from the "
+      "moment that `fail_sync` hits it. A node that is paused or cut off does not count.");
+  key::read(reader, "max_crashed", key::Integer{0, UINT32_MAX}, limits.max_crashed,
+            "The most different nodes that are ever down in a run. These may crash repeatedly.");
+  key::read(reader, "recovery_time", key::duration, limits.recovery_time,
+            "The time for which a restarted node still counts towards `max_down`, for example to "
+            "copy its state again.");
+  if (const auto value =
+          key::take(reader, "never_fail", "list of nodes",
+                    "Nodes, ranges such as `\"n1..n3\"`, and kinds of machine. They never crash, "
+                    "pause or turn Byzantine, and their clocks and disks stay correct. They can "
+                    "still be slow or cut off. Nodes that the cluster lacks are ignored.")) {
     for (const NodeId node : read_nodes_if_present(*value, context))
       limits.never_fail.insert(node.value() - 1);
   }
-  if (const auto value = reader.take("max_pause")) limits.max_pause = value->positive_duration();
-  if (const auto value = reader.take("max_drift")) limits.max_drift_ppm = read_drift_limit(*value);
-  if (const auto value = reader.take("max_jump")) limits.max_jump = value->duration();
-  if (const auto value = reader.take("max_skew")) limits.max_skew = value->duration();
-  if (const auto value = reader.take("max_delay")) limits.max_delay = value->positive_duration();
-  limits.stable_from = Instant() + reader.duration("stable_from", Duration());
+  key::read(reader, "max_pause", key::positive_duration, limits.max_pause,
+            "The longest pause. A node's next pause begins more than this time after its previous "
+            "one began.");
+  if (const auto value = key::take(reader, "max_drift", "ratio or ppm",
+                                   "The most by which a clock runs fast or slow, up to 50 %."))
+    limits.max_drift_ppm = read_drift_limit(*value);
+  key::read(reader, "max_jump", key::duration, limits.max_jump,
+            "The longest single jump of a clock. With 0, clocks never jump.");
+  key::read(reader, "max_skew", key::duration, limits.max_skew,
+            "The largest difference between two clocks, from all jumps and drift together.");
+  key::read(reader, "max_delay", key::positive_duration, limits.max_delay,
+            "[A bound on the delay of messages](reference/limits.md#bound-the-delays). Only "
+            "scenarios have this key.");
+  Duration stable_from;
+  key::read(reader, "stable_from", key::duration, stable_from,
+            "The time from which `max_delay` holds. Only scenarios have this key.");
+  limits.stable_from = Instant() + stable_from;
   reader.finish();
   if (reader.has("stable_from") && !limits.max_delay)
     reader.fail("stable_from", "has no effect without 'max_delay'; add that limit");

@@ -78,6 +78,10 @@ struct FaultTraits {
   unsigned given_to = no_subject;  // Subjects
   ProgramDraw in_programs = {};
 
+  // For `lockstep help`, the schema and the manual. Markdown, as in key.hpp.
+  std::string_view example = {};
+  std::string_view effect = {};
+
   [[nodiscard]] bool is_remedy() const { return family == Family::remedy; }
   [[nodiscard]] bool disturbs() const { return !is_remedy() && family != Family::order; }
   [[nodiscard]] bool has_ends() const {

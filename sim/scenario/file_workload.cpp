@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/scenario/formats.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/workload_size.hpp"
 
@@ -24,13 +25,23 @@ bool takes_file_workload(const ProtocolFormat& format) { return !format.search_s
 FileWorkload read_file_workload(Reader& workload, const ProtocolFormat& format,
                                 std::uint32_t nodes) {
   FileWorkload files;
-  files.copies = static_cast<std::uint32_t>(workload.integer("copies", files.copies, 0, nodes));
-  files.liars = peers_in_share(workload.ratio("liars", {}), nodes);
+  key::read(workload, "copies", key::Integer{0, nodes, "`nodes`"}, files.copies,
+            "Number of peers that have each file at the start. They are chosen among all peers, "
+            "including liars and free riders.");
+  Ratio liars, free_riders;
+  key::read(workload, "liars", key::ratio, liars,
+            "Share of the peers that send a false hit for every query. They make no requests.");
+  files.liars = peers_in_share(liars, nodes);
   if (files.liars == nodes)
     workload.fail("liars", "all peers would lie, and only honest peers search; lower the share");
-  files.free_riders = peers_in_share(workload.ratio("free_riders", {}), nodes);
-  files.strategy =
-      static_cast<std::uint8_t>(workload.choice("strategy", format.search_strategies, 0));
+  key::read(workload, "free_riders", key::ratio, free_riders,
+            "Share of the peers that answer no query with their own files.");
+  files.free_riders = peers_in_share(free_riders, nodes);
+  if (const auto strategy = key::take(
+          workload, "strategy", "name",
+          {"`flood` with the hop limit `config.ttl`, `ring` or `walkers`. A fetch always floods.",
+           "the first strategy, `flood`"}))
+    files.strategy = static_cast<std::uint8_t>(strategy->choice(format.search_strategies));
   return files;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/scenario/fault_traits.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/scenario/program_files.hpp"
@@ -13,8 +14,7 @@ namespace {
 
 constexpr const char* default_kinds_word = "default";
 
-std::vector<Value> read_fuzz_list(Reader& fuzz, const std::string& key) {
-  const auto value = fuzz.take(key);
+std::vector<Value> read_fuzz_list(const std::optional<Value>& value) {
   if (!value) return {};
   if (!value->json().is_array()) return {*value};
   if (value->json().empty())
@@ -53,6 +53,29 @@ std::string read_fuzz_target(const Value& item, const ProtocolFormat& format, st
   return known[item.choice(known)];
 }
 
+// These keys have other defaults for servers. The catalog keeps the first declaration of a key.
+void declare_limits_of_servers(const Reader& fuzz) {
+  key::declare_default(fuzz, "faults", "name or list of names",
+                       default_faults(FaultTraits::servers),
+                       "The kinds of fault. The name `default` stands for the default list. `torn` "
+                       "is a [torn `crash`](reference/program_model.md#power-failures). A campaign "
+                       "has `stop`, `upgrade`, `kill_process`, `run`, `fail_write`, `wipe`, `flip` "
+                       "and `truncate` only if the list names them.");
+  key::declare(
+      fuzz, "targets", "name or list of names",
+      {"The nodes that a fault may hit: names, `leader`, `follower`, and `all`, which allows any "
+       "nodes, also several at once. For a network fault, this is the node that is cut off.",
+       "all nodes"});
+  key::declare(fuzz, "from", key::duration,
+               {"The earliest start of a fault.",
+                "after a few operations; without clients, a quarter of `duration`"});
+  key::declare(fuzz, "until", key::positive_duration,
+               {"The time by which every fault has ended.", "`workload.stop`, or `duration`"});
+  key::declare(fuzz, "longest", key::positive_duration,
+               {"The longest duration of one fault. It should exceed the server's failover time.",
+                "two thirds of that window"});
+}
+
 }  // namespace
 
 bool runs_maelstrom(const ProtocolFormat& format) {
@@ -72,19 +95,32 @@ std::vector<std::string> faults_of_programs(const ProtocolFormat& format) {
 
 FuzzLimits read_fuzz_limits(Reader fuzz, const ProtocolFormat& format, std::uint32_t nodes,
                             const std::vector<const FaultSpec*>& specs) {
+  if (key::recording != nullptr && runs_programs(format)) declare_limits_of_servers(fuzz);
   FuzzLimits limits;
-  for (const Value& item : read_fuzz_list(fuzz, "faults")) {
+  const auto faults = key::take(fuzz, "faults", "name or list of names",
+                                {"The kinds of fault, named as in the [fuzzer "
+                                 "settings](reference/python_machines.md#fuzzer-settings). A kind "
+                                 "that the protocol does not declare is refused.",
+                                 "all that the protocol declares"});
+  for (const Value& item : read_fuzz_list(faults)) {
     const std::string word = read_fuzz_fault(item, format, specs);
     const bool is_all = runs_programs(format) && word == default_kinds_word;
     for (const std::string& kind : is_all ? faults_of_programs(format) : std::vector{word}) {
       if (std::ranges::count(limits.faults, kind) == 0) limits.faults.push_back(kind);
     }
   }
-  for (const Value& item : read_fuzz_list(fuzz, "targets"))
+  const auto targets = key::take(fuzz, "targets", "name or list of names",
+                                 {"The nodes that a fault may hit, by name or role. A disturbed "
+                                  "link has a target at one of its ends.",
+                                  "all nodes"});
+  for (const Value& item : read_fuzz_list(targets))
     limits.targets.push_back(read_fuzz_target(item, format, nodes));
-  if (const auto from = fuzz.take("from")) limits.from = from->duration();
-  if (const auto until = fuzz.take("until")) limits.until = until->positive_duration();
-  if (const auto longest = fuzz.take("longest")) limits.longest = longest->positive_duration();
+  key::read(fuzz, "from", key::duration, limits.from,
+            {"Every fault begins after this time.", "the start of the run"});
+  key::read(fuzz, "until", key::positive_duration, limits.until,
+            {"Every fault ends before this time.", "the end of the run"});
+  key::read(fuzz, "longest", key::positive_duration, limits.longest,
+            {"The longest duration of one fault.", "no limit"});
   if (runs_programs(format)) (void)read_server_fuzzing(fuzz);
   fuzz.finish();
   return limits;

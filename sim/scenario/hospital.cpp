@@ -1,13 +1,24 @@
 #include "sim/scenario/hospital.hpp"
 
+#include "sim/scenario/key.hpp"
+
 namespace lockstep::sim {
 
 Json read_hospital_figures(const Value& value) {
   Reader reader = value.object();
   Json figures;
-  for (const char* key :
-       {"visits", "beds_free", "beds_total", "doctors_free", "doctors_total", "critical"})
-    figures[key] = reader.integer(key, 0, 0, 1'000'000);
+  static constexpr std::pair<const char*, const char*> counts[] = {
+      {"visits", "Number of visits to the emergency room."},
+      {"beds_free", "Number of free beds."},
+      {"beds_total", "Number of all beds."},
+      {"doctors_free", "Number of free doctors."},
+      {"doctors_total", "Number of all doctors."},
+      {"critical", "Number of critical patients."}};
+  for (const auto& [name, description] : counts) {
+    std::uint64_t count = 0;
+    key::read(reader, name, key::Integer{0, 1'000'000}, count, description);
+    figures[name] = count;
+  }
   reader.finish();
   if (figures["beds_free"] > figures["beds_total"])
     reader.fail("beds_free", "there are more free beds than beds in total; raise 'beds_total'");

@@ -12,8 +12,11 @@
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/extends.hpp"
 #include "sim/scenario/fault_limits.hpp"
+#include "sim/scenario/file_workload.hpp"
 #include "sim/scenario/format_lookup.hpp"
 #include "sim/scenario/fuzz_limits.hpp"
+#include "sim/scenario/key.hpp"
+#include "sim/scenario/other_keys.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/scenario/parse_twins_sweep.hpp"
@@ -46,7 +49,10 @@ const ProtocolFormat& read_program(const ParserTables& tables, const Value& valu
 }
 
 const ProtocolFormat& read_protocol(const ParserTables& tables, Reader& top) {
-  const Value value = top.need("protocol");
+  const Value value = key::need(
+      top, "protocol", "name or path",
+      "The [subject](reference/glossary.md#kinds-of-subject) to run: a [built-in protocol or the "
+      "path of a program](reference/scenarios.md#protocol-configuration).");
   if (value.json().is_string() && names_program(value.string())) return read_program(tables, value);
   const auto* const name = value.json().get_ptr<const std::string*>();
   if (const ProtocolFormat* const found = name != nullptr ? tables.find_format(*name) : nullptr)
@@ -77,32 +83,81 @@ std::vector<NodeId> read_down(const std::optional<Value>& value, std::uint32_t n
 
 Until read_until(Reader reader, const ProtocolFormat& format) {
   Until until;
-  if (const auto value = reader.take("leader_stable_for")) {
-    until.leader_stable_for = value->positive_duration();
+  if (const auto value =
+          key::read(reader, "leader_stable_for", key::positive_duration, until.leader_stable_for,
+                    "End the run when one leader or coordinator has led for this long.")) {
     if (!has_role(format, "leader"))
       value->fail("the protocol " + format.name + " has no leader; leave the key out");
   }
-  if (const auto value = reader.take("recovered_for"))
-    until.recovered_for = value->positive_duration();
+  key::read(reader, "recovered_for", key::positive_duration, until.recovered_for,
+            "End the run this long after the cluster has made progress following the last fault, "
+            "if no faults remain.");
   reader.finish();
   return until;
 }
 
 // Faults and workload name clients, so their number is read ahead of both.
 std::uint32_t peek_clients(Reader& workload) {
-  const auto clients = workload.take("clients");
-  return clients ? static_cast<std::uint32_t>(clients->integer(0, most_clients)) : 0;
+  std::uint32_t clients = 0;
+  key::read(workload, "clients", key::Integer{0, most_clients}, clients,
+            {"Number of clients, named c1, c2 and so on.", key::required});
+  return clients;
 }
 
 void read_protocol_parts(Reader& top, const ProtocolFormat& format, Scenario& scenario) {
-  Reader config = top.object("config");
+  Reader config = key::object(
+      top, "config", "[Settings of the protocol](reference/scenarios.md#protocol-configuration).");
   check_config(format, config, scenario.nodes);
   scenario.config = write_json(config.value().json());
-  Reader setup = top.object("setup");
+  Reader setup =
+      key::object(top, "setup",
+                  "[Initial state and scripted "
+                  "requests](reference/scenarios.md#protocol-configuration) of the protocol.");
   format.read_setup(setup, scenario.nodes);
   scenario.setup = write_json(setup.value().json());
   if (format.judge_parts != nullptr)
     format.judge_parts(config.value(), setup.value(), scenario.nodes);
+}
+
+void read_outline(Reader& top, const ProtocolFormat& format, Scenario& scenario) {
+  scenario.title =
+      key::need(top, "title", "string", "One-line description of the scenario.").string();
+  key::read(top, "why", key::string, scenario.why, {"Why the scenario matters.", "none"});
+  key::read(top, "source", key::string, scenario.source,
+            {"The paper, test or report on which the scenario is based.", "none"});
+  key::read(top, "nodes", key::Integer{1, most_nodes}, scenario.nodes,
+            "Number of nodes, named n1, n2 and so on.");
+  read_kinds_and_topology(top, scenario);
+  scenario.down = read_down(key::take(top, "down", "list of nodes",
+                                      "Nodes that stay down until a `restart` fault starts them. "
+                                      "Example: `[\"n2\", \"n5..n9\"]`."),
+                            scenario.nodes);
+  key::read(top, "seed", key::Integer{0, std::numeric_limits<std::uint64_t>::max()}, scenario.seed,
+            "Seed for all randomness in the run.");
+  key::read(top, "duration", key::positive_duration, scenario.duration,
+            "Simulated length of the run.");
+  if (const auto until =
+          key::take(top, "until", "object", {"Condition that ends the run early.", nullptr, "{}"}))
+    scenario.until = read_until(until->object(), format);
+}
+
+void read_searches(Reader& top, const ParseContext& context, Scenario& scenario) {
+  if (const auto sweep = key::take(top, "sweep", "object",
+                                   {"[Values to try](reference/scenarios.md#sweep) for other keys, "
+                                    "and the number of runs for each combination.",
+                                    nullptr, "{}"})) {
+    scenario.sweep = read_sweep(sweep->object());
+    scenario.sweep.twins = read_twins_sweep(sweep->object(), context);
+  }
+  scenario.exploration = read_exploration(top, scenario, context);
+  read_edits(top, context, scenario);
+  if (const auto fuzz =
+          key::take(top, "fuzz", "object",
+                    {"[The faults that a campaign may "
+                     "generate](reference/limits.md#choose-the-faults-of-a-campaign).",
+                     "The faults that the protocol declares", "{}"}))
+    (void)read_fuzz_limits(fuzz->object(), context.format, scenario.nodes,
+                           context.tables->fault_specs());
 }
 
 // `indent` is that of Scenario::resolved. `drafts` take the place of the written faults.
@@ -111,59 +166,68 @@ Scenario read_resolved(const ParserTables& tables, const Value& whole, int inden
   Reader top(whole);
   Scenario scenario;
   scenario.file = whole.file();
-  const Value version = top.need("format");
+  const Value version = key::need(top, "format", "number", "Version of the file format: `1`.");
   if (version.integer(0, std::numeric_limits<std::uint32_t>::max()) != 1)
     version.fail("format " + version.json().dump() + " is not known; write 1");
   const ProtocolFormat& format = with_client_words(read_protocol(tables, top), top);
   scenario.protocol = format.name;
   scenario.format = &format;
-  scenario.title = top.need("title").string();
-  scenario.why = top.string("why", "");
-  scenario.source = top.string("source", "");
-  scenario.nodes = static_cast<std::uint32_t>(top.integer("nodes", scenario.nodes, 1, most_nodes));
-  read_kinds_and_topology(top, scenario);
-  scenario.down = read_down(top.take("down"), scenario.nodes);
-  scenario.seed = top.integer("seed", scenario.seed, 0, std::numeric_limits<std::uint64_t>::max());
-  scenario.duration = top.positive_duration("duration", scenario.duration);
-  if (const auto until = top.take("until")) scenario.until = read_until(until->object(), format);
+  read_outline(top, format, scenario);
 
-  Reader workload = top.object("workload");
+  // The keys of a workload without clients are read only if it has a rate.
+  const char* const load = takes_file_workload(format) ? R"({"rate": "10 /s"})" : nullptr;
+  Reader workload = key::object(
+      top, "workload",
+      {"[Clients and their operations](reference/scenarios.md#workload).", nullptr, load});
   ParseContext context{format, scenario.nodes, peek_clients(workload), scenario.duration, nullptr,
                        false,  &tables};
-  scenario.network = read_network(top.object("network"), context, workload.take("placement"));
+  const auto placement = key::take(
+      workload, "placement", "list of regions",
+      {"Regions of c1, c2 and so on. The list repeats if it is too short. A region needs no node.",
+       "`network.placement`"});
+  scenario.network = read_network(
+      key::object(
+          top, "network",
+          "[Latency, bandwidth and reliability](reference/scenarios.md#network) of the network."),
+      context, placement);
   context.network = &scenario.network;
   context.kinds = &scenario.kinds;
-  scenario.disk = read_disk(top.object("disk"));
+  scenario.disk = read_disk(key::object(
+      top, "disk", "[Latency and bandwidth](reference/scenarios.md#disk) of each node's disk."));
   read_protocol_parts(top, format, scenario);
   scenario.servers = read_servers(top, context);
   scenario.processors = read_processors(top, context);
-  scenario.ties = static_cast<Ties>(top.choice("ties", {"planned", "reversed", "shuffled"}, 0));
+  key::read(top, "ties", key::choice("planned", "reversed", "shuffled"), scenario.ties,
+            "Order of the messages, timers and disk syncs that are due at the same instant: as "
+            "scheduled, in reverse, or in a random order from the seed.");
   scenario.workload = read_workload(top.object("workload"), context);
   refuse_oversized_workload(top, scenario);
-  scenario.spare_majority = top.choice("budget", {"none", "majority"}, 0) == 1;
+  key::read(top, "budget", key::choice("none", "majority"), scenario.spare_majority,
+            "With `majority`, a fault that would leave no healthy majority [is "
+            "skipped](explanation/faults.md#the-fault-budget).");
   scenario.byzantine = byzantine::read_schedule(top, context);
-  if (const auto faults = top.take("faults")) scenario.faults = read_faults(*faults, context);
+  if (const auto faults = key::take(top, "faults", "list",
+                                    "[Faults](reference/scenarios.md#faults), each with one "
+                                    "trigger, one action and optionally a duration."))
+    scenario.faults = read_faults(*faults, context);
   if (!drafts.empty()) scenario.faults = read_draft_faults(scenario.file, drafts, context);
   scenario.limits = read_fault_limits(top, context, scenario);
   require_processors_for_faults(top, scenario);
   scenario.doubled = read_doubled(top, scenario);
-  scenario.expect = read_expect(top.object("expect"), scenario, context);
+  scenario.expect = read_expect(key::object(top, "expect",
+                                            "[Assertions](reference/scenarios.md#expect) about the "
+                                            "run, in addition to the invariants of the protocol."),
+                                scenario, context);
   if (const auto ignore = top.has("expect") ? top.object("expect").take("ignore") : std::nullopt) {
     for (const Value& rule : ignore->items()) scenario.ignore.push_back(rule.string());
   }
-  if (const auto sweep = top.take("sweep")) {
-    scenario.sweep = read_sweep(sweep->object());
-    scenario.sweep.twins = read_twins_sweep(sweep->object(), context);
-  }
-  scenario.exploration = read_exploration(top, scenario, context);
-  read_edits(top, context, scenario);
-  if (const auto fuzz = top.take("fuzz"))
-    (void)read_fuzz_limits(fuzz->object(), format, scenario.nodes, tables.fault_specs());
+  read_searches(top, context, scenario);
   (void)top.take("values");  // they are put in by now, but suggested for a misspelt key
   for (const char* key : {"extends", "without"}) {
     if (const auto left = top.take(key))
       left->fail_at_key("is allowed only in a file that has its own 'extends' key; leave it out");
   }
+  if (key::recording != nullptr) declare_other_keys(top);
   top.finish();
   scenario.resolved = write_json(whole.json(), indent);
   if (runs_programs(format)) programs_table.check(top.value(), scenario);
@@ -245,6 +309,11 @@ std::vector<PointFormat> read_points(const ParserTables& tables, const Document&
 Scenario read_whole(const ParserTables& tables, Document document, const Overrides& overrides) {
   document = extended(std::move(document));
   set_all(document, overrides);
+  // Only editors use this key. Its path would be wrong in the copies that results keep.
+  if (document.json().contains("$schema")) {
+    (void)Reader(document).need("$schema").string();
+    document.erase("$schema");
+  }
   Scenario scenario = read_scenario(tables, document);
   refuse_idle_values(document);
   static const Json::json_pointer claims_at("/expect/sweep");
@@ -278,7 +347,9 @@ bool needs_written_faults(const Json& json) {
 // Nothing if the scenario needs a Document, or has an error, which its text describes better.
 std::optional<Scenario> read_directly(const ParserTables& tables, const std::string& name,
                                       const Json& json, std::span<const DraftFault> drafts = {}) {
-  if (needs_document(json) || (!drafts.empty() && needs_written_faults(json))) return std::nullopt;
+  // The catalog of keys records only this way of reading, and its sweep has no points.
+  if (needs_document(json) && key::recording == nullptr) return std::nullopt;
+  if (!drafts.empty() && needs_written_faults(json)) return std::nullopt;
   try {
     std::optional<Scenario> scenario = read_resolved(tables, Value(name, json), -1, drafts);
     scenario->effective = scenario->resolved;

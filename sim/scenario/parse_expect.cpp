@@ -3,6 +3,7 @@
 #include "sim/scenario/claims/parse.hpp"
 #include "sim/scenario/fuzz_limits.hpp"
 #include "sim/scenario/ignored_rules.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/program_conditions.hpp"
 #include "sim/scenario/program_files.hpp"
@@ -53,8 +54,17 @@ std::vector<std::string> read_consistency(Reader& reader, const ProtocolFormat& 
     if (std::ranges::count(rules, rule) == 0) rules.push_back(rule);
   };
   const hosted::Service* const service = hosted::service_of(format);
-  const auto chosen = reader.take("consistency");
-  const auto within = reader.take("converges_within");
+  const auto chosen = key::take(
+      reader, "consistency", "name or list of names",
+      "The history fits this [model or isolation level](reference/consistency.md#choose-a-model), "
+      "instead of the declared or default one. Raft with clients is checked for linearizability by "
+      "default. Built-in protocols accept only `\"linearizable\"`; see also "
+      "[services](reference/services.md#consistency-models), "
+      "[servers](reference/program_clients.md#consistency-models) and [Maelstrom "
+      "programs](reference/maelstrom.md#scenarios).");
+  const auto within =
+      key::take(reader, "converges_within", key::positive_duration,
+                "The time that a service has to [converge](reference/services.md#convergence).");
   const std::string no_service =
       "the protocol " + format.name + " declares no service; leave the key out";
   if (service != nullptr) {
@@ -107,50 +117,12 @@ void require_checked_model(const Value& violates, const ProtocolFormat& format,
                 "; set 'consistency' to " + in_quotes(expected->name));
 }
 
-}  // namespace
-
-Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& context) {
-  Expect expect;
-  const std::vector<std::string> rules = read_consistency(reader, context.format, expect);
-  // The operations of a service may also be requests in `faults`.
-  const bool has_history = context.clients > 0 || hosted::service_of(context.format) != nullptr;
-  if (const auto linearizable = reader.take("linearizable")) {
-    expect.linearizable = linearizable->boolean();
-    if (!context.format.has_clients) {
-      linearizable->fail_at_key("the protocol " + context.format.name +
-                                " has no clients, so there is no history; leave the key out");
-    }
-    if (std::find(rules.begin(), rules.end(), "linearizability") == rules.end()) {
-      linearizable->fail_at_key("the protocol " + context.format.name +
-                                " has no registers to read; leave the key out");
-    }
-    if (*expect.linearizable && !has_history)
-      linearizable->fail_at_key(
-          "there are no clients, so there is no history to check; set workload.clients");
-    if (*expect.linearizable && expect.consistency.empty() &&
-        !declares_linearizability(context.format))
-      expect.consistency = "linearizable";
-  }
-  if (const auto within = reader.take("recovers_within"))
-    expect.recovers_within = within->positive_duration();
-  if (const auto steady = reader.take("steady")) {
-    expect.steady = steady->boolean();
-    if (std::find(rules.begin(), rules.end(), "steady leader") == rules.end())
-      steady->fail_at_key("the protocol " + context.format.name +
-                          " has no such invariant; leave the key out");
-    if (expect.steady && !expect.recovers_within)
-      steady->fail("'steady' is checked only after the recovery deadline; add 'recovers_within'");
-  }
-  if (const auto strict = reader.take("strict")) expect.strict = strict->boolean();
-  if (const auto sometimes = reader.take("sometimes")) {
-    const std::vector<std::string>& known = context.format.witnesses;
-    for (const Value& item : sometimes->items()) {
-      const bool is_of_program =
-          runs_programs(context.format) && item.string().starts_with(program_condition_prefix);
-      expect.sometimes.push_back(is_of_program ? item.string() : known[item.choice(known)]);
-    }
-  }
-  if (const auto violates = reader.take("violates")) {
+void read_expected_violation(Reader& reader, const Scenario& scenario, const ParseContext& context,
+                             const std::vector<std::string>& rules, bool has_history,
+                             Expect& expect) {
+  if (const auto violates = key::take(reader, "violates", "rule",
+                                      "This [invariant](reference/scenarios.md#invariants) is "
+                                      "violated. Otherwise the run fails.")) {
     expect.violates = rules[violates->choice(rules)];
     require_checked_model(*violates, context.format, expect);
     if (expect.violates == "linearizability" && expect.linearizable == false)
@@ -172,13 +144,98 @@ Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& 
     if (quiet && !expect.steady)
       violates->fail("this invariant is checked only with 'steady'; add it");
   }
-  if (const auto allowed = reader.take("may_violate")) {
+}
+
+// read_run_claims() reads these.
+void declare_claims(const Reader& reader) {
+  key::declare(reader, "figures", "object",
+               "[Limits for metrics](reference/assertions.md) of the run.");
+  key::declare(reader, "messages", "object",
+               "[Limits for the number of messages](reference/assertions.md) of each type that the "
+               "nodes send.");
+  key::declare(reader, "states", "list",
+               "[States](reference/assertions.md) that nodes must have at given times.");
+  key::declare(reader, "never", "list",
+               "[States and coverage conditions](reference/assertions.md) that must never occur.");
+  key::declare(reader, "answers", "list",
+               "[Responses](reference/assertions.md) that scripted operations must get.");
+  key::declare(
+      reader, "recovers_each_within", "duration",
+      "The cluster [makes progress](reference/assertions.md) within this time after each fault.");
+}
+
+}  // namespace
+
+Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& context) {
+  Expect expect;
+  const std::vector<std::string> rules = read_consistency(reader, context.format, expect);
+  // The operations of a service may also be requests in `faults`.
+  const bool has_history = context.clients > 0 || hosted::service_of(context.format) != nullptr;
+  if (const auto linearizable =
+          key::read(reader, "linearizable", key::boolean, expect.linearizable,
+                    "An [older spelling](reference/glossary.md#other-spellings) that switches the "
+                    "check of linearizability on or off.")) {
+    if (!context.format.has_clients) {
+      linearizable->fail_at_key("the protocol " + context.format.name +
+                                " has no clients, so there is no history; leave the key out");
+    }
+    if (std::find(rules.begin(), rules.end(), "linearizability") == rules.end()) {
+      linearizable->fail_at_key("the protocol " + context.format.name +
+                                " has no registers to read; leave the key out");
+    }
+    if (*expect.linearizable && !has_history)
+      linearizable->fail_at_key(
+          "there are no clients, so there is no history to check; set workload.clients");
+    if (*expect.linearizable && expect.consistency.empty() &&
+        !declares_linearizability(context.format))
+      expect.consistency = "linearizable";
+  }
+  key::read(
+      reader, "recovers_within", key::positive_duration, expect.recovers_within,
+      "The cluster [makes progress](explanation/faults.md#when-recovery-is-required) within this "
+      "time after the last fault, and does not [stall](reference/verdicts.md#stalls) again.");
+  if (const auto steady =
+          key::read(reader, "steady", key::boolean, expect.steady,
+                    "Leadership is stable after recovery. Requires `recovers_within`.")) {
+    if (std::find(rules.begin(), rules.end(), "steady leader") == rules.end())
+      steady->fail_at_key("the protocol " + context.format.name +
+                          " has no such invariant; leave the key out");
+    if (expect.steady && !expect.recovers_within)
+      steady->fail("'steady' is checked only after the recovery deadline; add 'recovers_within'");
+  }
+  key::read(reader, "strict", key::boolean, expect.strict,
+            "Every declared check [was judged](reference/verdicts.md#strict-mode). Otherwise the "
+            "run is undecided.");
+  if (const auto sometimes = key::take(
+          reader, "sometimes", "list of conditions",
+          "Each of these [coverage conditions](reference/scenarios.md#coverage-conditions) occurs "
+          "during the run.")) {
+    const std::vector<std::string>& known = context.format.witnesses;
+    for (const Value& item : sometimes->items()) {
+      const bool is_of_program =
+          runs_programs(context.format) && item.string().starts_with(program_condition_prefix);
+      expect.sometimes.push_back(is_of_program ? item.string() : known[item.choice(known)]);
+    }
+  }
+  read_expected_violation(reader, scenario, context, rules, has_history, expect);
+  if (const auto allowed = key::take(reader, "may_violate", "list of rules",
+                                     "A run that violates one of these invariants passes, whatever "
+                                     "is violated afterwards. A sweep counts such runs.")) {
     for (const Value& item : allowed->items())
       expect.may_violate.push_back(rules[item.choice(rules)]);
   }
-  if (const auto ignored = reader.take("ignore")) read_ignored(*ignored, context.format, expect);
+  if (const auto ignored =
+          key::take(reader, "ignore", "list of rules",
+                    "These invariants are [switched off](reference/campaigns.md#ignored-rules). "
+                    "`\"raft *\"` stands for all whose names begin with that word. All others are "
+                    "checked until the run ends."))
+    read_ignored(*ignored, context.format, expect);
+  if (key::recording != nullptr) declare_claims(reader);
   expect.claims = read_run_claims(reader, scenario, context);
-  (void)reader.take("sweep");  // read when the points are known
+  (void)key::take(
+      reader, "sweep", "list",
+      "[Assertions about a whole sweep](reference/assertions.md).");  // read when the points are
+                                                                      // known
   reader.finish();
   return expect;
 }

@@ -5,7 +5,9 @@
 
 #include "sim/base/member_name.hpp"
 #include "sim/scenario/fault_estimates.hpp"
+#include "sim/scenario/fault_keys.hpp"
 #include "sim/scenario/fault_spec.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parser_tables.hpp"
 #include "sim/scenario/protocol_description.hpp"
@@ -41,8 +43,9 @@ bool means_timer(const std::string& key, const ParseContext& context) {
 
 Tell read_fired_timer(const Value& value, const ParseContext& context) {
   Reader reader = value.object();
-  Tell tell{read_nodes(reader.need("who"), context), fire_key};
-  const Value timer = reader.need("timer");
+  Tell tell{read_nodes(need_who(reader), context), fire_key};
+  const Value timer =
+      key::need(reader, "timer", key::string, "The name of the timer, or its label in the trace.");
   reader.finish();
   tell.timer = timer.string();
   const std::string name = tell.timer.substr(0, tell.timer.find_first_of("({"));
@@ -100,7 +103,7 @@ Tell read_request(const std::string& verb, const Value& value, const ParseContex
   std::optional<Document> empty;
   if (!has_arguments) empty.emplace(value.file(), Json::object(), Marks());
   Reader reader = has_arguments ? value.object() : Reader(*empty);
-  Tell tell{read_nodes(has_arguments ? reader.need("who") : value, context), verb};
+  Tell tell{read_nodes(has_arguments ? need_who(reader) : value, context), verb};
   try {
     const std::string arguments = context.format.read_arguments(verb, reader, context.nodes);
     if (!arguments.empty()) tell.verb += " " + arguments;
@@ -177,8 +180,14 @@ Instant read_within(const Value& value, Duration duration) {
 }
 
 void read_window(Reader& reader, const ParseContext& context, Instant from, Fault& fault) {
-  const auto from_value = reader.take("from");
-  const auto until_value = reader.take("until");
+  const auto from_value =
+      key::take(reader, "from", key::duration,
+                {"The time from which a fault with `every`, `random` or `when` may fire.",
+                 "after one period with `every`, otherwise the start of the run"});
+  const auto until_value =
+      key::take(reader, "until", key::duration,
+                {"The time until which a fault with `every`, `random` or `when` may fire.",
+                 "the end of the run"});
   fault.from = from_value ? read_within(*from_value, context.duration) : from;
   fault.until = until_value ? instant_of(*until_value) : Instant(context.duration.ns());
   if (until_value && fault.until <= fault.from) {
@@ -206,7 +215,8 @@ void read_every(Reader& reader, const Value& every, const ParseContext& context,
 void read_random(const Value& random, const ParseContext& context, Fault& fault) {
   fault.when = Fault::When::random;
   Reader reader = random.object();
-  fault.times = static_cast<std::uint32_t>(reader.need("times").integer(1, most_strikes));
+  fault.times = static_cast<std::uint32_t>(
+      key::get(reader, "times", key::Integer{1, most_strikes}, "Number of random instants."));
   read_window(reader, context, Instant(), fault);
   reader.finish();
 }
@@ -214,16 +224,28 @@ void read_random(const Value& random, const ParseContext& context, Fault& fault)
 void read_event(Reader& reader, const ParseContext& context, Fault& fault) {
   fault.when = Fault::When::event;
   fault.trigger.text = "the fault before it strikes";
-  if (const auto when = reader.take("when")) fault.trigger = read_trigger(*when, context);
-  fault.trigger.after = reader.duration("after", Duration());
-  fault.times = static_cast<std::uint32_t>(reader.integer("times", 1, 1, most_strikes));
+  if (const auto when =
+          key::take(reader, "when", "event",
+                    "The fault fires when this [event](reference/scenarios.md#triggers) occurs. "
+                    "Example: `\"n2 becomes leader\"`."))
+    fault.trigger = read_trigger(*when, context);
+  fault.trigger.after = Duration();
+  key::read(reader, "after", key::duration, fault.trigger.after,
+            "With `when`, the delay after the event. Without `when`, the fault fires this long "
+            "after each firing of the previous fault in the list.");
+  fault.times = 1;
+  key::read(reader, "times", key::Integer{1, most_strikes}, fault.times,
+            "Number of occurrences of the event in `when` for which the fault fires.");
   read_window(reader, context, Instant(), fault);
 }
 
 void read_when(Reader& reader, const ParseContext& context, Fault& fault) {
-  const auto at = reader.take("at");
-  const auto every = reader.take("every");
-  const auto random = reader.take("random");
+  const auto at = key::take(reader, "at", key::duration, "The fault fires once, at this time.");
+  const auto every = key::take(reader, "every", key::positive_duration,
+                               "The fault fires with this period, between `from` and `until`.");
+  const auto random = key::take(reader, "random", "object",
+                                "The fault fires at random instants. Example: `{ \"times\": 5, "
+                                "\"from\": \"2 s\", \"until\": \"20 s\" }`.");
   if (at.has_value() + every.has_value() + random.has_value() + context.has_event > 1)
     reader.fail(
         "two times in one fault; keep one of 'at', 'every', 'random', and 'when' with 'after'");
@@ -244,7 +266,9 @@ Fault read_fault(Reader reader, ParseContext context, bool timed = true) {
   context.has_event = timed && (reader.take("when") || reader.take("after"));
   Fault fault;
   if (timed) read_when(reader, context, fault);
-  const auto lasts = reader.take("for");
+  const auto lasts =
+      key::take(reader, "for", "duration, range or distribution",
+                "The fault is [reverted](reference/scenarios.md#duration) after this time.");
   const std::string action = read_action(reader, context, fault);
   reader.finish();
   if (timed && !context.has_event && !reader.has("at") && !reader.has("every") &&
@@ -357,9 +381,11 @@ Tell read_tell(const std::string& verb, const Value& value, const ParseContext& 
   if (verb != context.format.verb_with_to || !value.json().is_object())
     return {read_nodes(value, context), verb};
   Reader reader = value.object();
-  const auto who = reader.take("who");
+  const auto who =
+      key::take(reader, "who", "targets", {"The node that gives up its leadership.", "the leader"});
   Tell tell{who ? read_nodes(*who, context) : std::vector{Target{Target::Kind::leader, nobody}},
-            verb, read_nodes(reader.need("to"), context)};
+            verb,
+            read_nodes(key::need(reader, "to", "target", "The node that takes over."), context)};
   if (reach_of(tell.second, context.nodes).size() != 1)
     reader.fail("to", "expected exactly one node; name it");
   reader.finish();

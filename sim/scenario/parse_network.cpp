@@ -1,5 +1,6 @@
 #include <stdexcept>
 
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/packed_text.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/protocol_description.hpp"
@@ -52,11 +53,25 @@ void judge_hosts(const Value& value, const ParseContext& context) {
 
 void read_place(Reader& reader, const ParseContext& context,
                 const std::optional<Value>& client_placement, Network& network) {
-  const auto regions = reader.take("regions");
-  const auto placement = reader.take("placement");
-  const auto unit = reader.take("regions_unit");
-  const auto platform = reader.take("platform");
-  const auto hosts = reader.take("hosts");
+  const auto regions = key::take(reader, "regions", "path",
+                                 "Path of a [region file](reference/scenarios.md#region-files) in "
+                                 "CSV or JSON. Example: `\"platforms/gcp3.json\"`.");
+  const auto placement = key::take(reader, "placement", "list of regions",
+                                   {"Regions of n1, n2 and so on. The list repeats if it is too "
+                                    "short. Example: `[\"Iowa\", \"Taiwan\"]`.",
+                                    "all regions in order"});
+  const auto unit = key::take(reader, "regions_unit", "unit",
+                              {"Unit of the plain numbers in a CSV file: `ns`, `us`, `ms` or `s`.",
+                               "from the table, or else milliseconds"});
+  const auto platform = key::take(
+      reader, "platform", "path",
+      "Path of a [SimGrid platform](reference/scenarios.md#simgrid-platforms). Cannot be combined "
+      "with `regions`, `latency` or any bandwidth. Example: `\"platforms/star.xml\"`.");
+  const auto hosts = key::take(reader, "hosts", "list of hosts",
+                               {"Platform hosts for n1, n2, … and then c1, c2, …. Name a host for "
+                                "each node; a name may appear several times. The list repeats for "
+                                "further clients. Example: `[\"Ruby\", \"Perl\"]`.",
+                                "order of the platform file"});
   if (regions && platform)
     platform->fail("a platform and regions exclude each other; keep one of them");
   for (const auto& places : {placement, client_placement}) {
@@ -98,17 +113,33 @@ Network read_network(Reader reader, const ParseContext& context,
                      const std::optional<Value>& client_placement) {
   Network network;
   read_place(reader, context, client_placement, network);
-  network.latency = reader.latency("latency", network.latency);
-  if (const auto bandwidth = reader.take("bandwidth")) network.bandwidth = bandwidth->bandwidth();
-  if (const auto upload = reader.take("upload")) network.upload = upload->bandwidth();
-  if (const auto download = reader.take("download")) network.download = download->bandwidth();
+  key::read(reader, "latency", key::latency, network.latency,
+            "One-way latency, sampled for every message and added to the latency between regions. "
+            "With `regions`, the default is zero.");
+  key::read(reader, "bandwidth", key::bandwidth, network.bandwidth,
+            {"Bandwidth of each node's and each client's link, in each direction. Messages [queue "
+             "for it](explanation/performance_model.md#links).",
+             "unlimited"});
+  key::read(reader, "upload", key::bandwidth, network.upload,
+            {"Bandwidth of each link towards the network. [Single nodes can "
+             "differ](reference/scenarios.md#per-node-settings).",
+             "`bandwidth`"});
+  key::read(reader, "download", key::bandwidth, network.download,
+            {"Bandwidth of each link from the network.", "`bandwidth`"});
   if (!network.platform.empty()) refuse_beside_platform(reader, network);
-  network.loss = reader.ratio("loss", network.loss);
-  network.duplicate = reader.ratio("duplicate", network.duplicate);
-  network.duplicate_by = reader.duration("duplicate_by", network.duplicate_by);
-  network.reorder = reader.ratio("reorder", network.reorder);
-  network.reorder_by = reader.positive_duration("reorder_by", network.reorder_by);
-  network.fifo = reader.choice("ordering", {"any", "fifo"}, 0) == 1;
+  key::read(reader, "loss", key::ratio, network.loss, "Probability that a message is lost.");
+  key::read(reader, "duplicate", key::ratio, network.duplicate,
+            "Probability that a message arrives twice.");
+  key::read(reader, "duplicate_by", key::duration, network.duplicate_by,
+            "Maximum extra delay of the second copy, on top of the latency. Cannot be combined "
+            "with `fifo`.");
+  key::read(reader, "reorder", key::ratio, network.reorder,
+            "Probability that a message is held back.");
+  key::read(reader, "reorder_by", key::positive_duration, network.reorder_by,
+            "Maximum time for which a message is held back.");
+  key::read(reader, "ordering", key::choice("any", "fifo"), network.fifo,
+            "With `fifo`, messages from one node to another arrive in order. `fifo` cannot be "
+            "combined with `reorder`.");
   if (network.fifo && !network.reorder.never())
     reader.fail(
         "ordering",
@@ -123,14 +154,31 @@ Network read_network(Reader reader, const ParseContext& context,
     reader.fail("ordering",
                 "the protocol's connections keep messages in order; leave this key out");
   network.fifo = network.fifo || network.connections;
-  network.wire = reader.boolean("wire", network.wire);
-  network.checksum = reader.boolean("checksum", network.checksum);
-  network.bulk_from = reader.size("bulk_from", network.bulk_from);
-  network.queues = reader.boolean("queues", network.queues);
-  network.headers = reader.boolean("headers", network.headers);
-  network.full_signatures = reader.boolean("full_signatures", network.full_signatures);
-  if (const auto quantum = reader.take("quantum")) {
-    network.quantum = quantum->size();
+  key::read(reader, "wire", key::boolean, network.wire,
+            key::simulated("Encode and decode every message, as a real node does."));
+  key::read(
+      reader, "checksum", key::boolean, network.checksum,
+      "With `false`, a message damaged by a `corrupt` fault is decoded instead of discarded.");
+  key::read(reader, "bulk_from", key::size, network.bulk_from,
+            key::simulated("Applies only with `\"queues\": false`: the encoded size from which "
+                           "messages share bandwidth on the SimGrid backend."));
+  key::read(
+      reader, "queues", key::boolean, network.queues,
+      key::not_in_lockstepd("With `false`, messages [do not wait for one "
+                            "another](explanation/performance_model.md#links-without-queues), so a "
+                            "link can exceed its bandwidth."));
+  key::read(reader, "headers", key::boolean, network.headers,
+            key::simulated("Links also carry the [headers of Ethernet, IP and "
+                           "TCP](explanation/performance_model.md#headers-and-signatures). Applies "
+                           "only with queues."));
+  key::read(reader, "full_signatures", key::boolean, network.full_signatures,
+            key::simulated("Simulated signatures in JSON messages are [as long as real "
+                           "ones](explanation/performance_model.md#headers-and-signatures)."));
+  if (key::read(reader, "quantum", key::size, network.quantum,
+                key::simulated({"The bytes that a flow sends in one [turn on a "
+                                "link](explanation/performance_model.md#fair-and-fifo-queues), "
+                                "from 1500 B to 64 KiB. Applies only with queues.",
+                                "follows the bandwidth"}))) {
     if (*network.quantum < 1500 || *network.quantum > 65'536)
       reader.fail("quantum", "is out of range; use a size from \"1500 B\" to \"64 KiB\"");
   }
@@ -140,9 +188,14 @@ Network read_network(Reader reader, const ParseContext& context,
 
 Disk read_disk(Reader reader) {
   Disk disk;
-  disk.latency = reader.latency("latency", disk.latency);
-  if (const auto bandwidth = reader.take("bandwidth")) disk.bandwidth = bandwidth->bandwidth();
-  disk.lies = reader.boolean("lies", disk.lies);
+  key::read(reader, "latency", key::latency, disk.latency,
+            "Time until a write is durable, sampled for every write.");
+  key::read(reader, "bandwidth", key::bandwidth, disk.bandwidth,
+            {"Rate at which a [sync writes its records](explanation/performance_model.md#disks).",
+             "unlimited"});
+  key::read(reader, "lies", key::boolean, disk.lies,
+            "Report every write as durable immediately. A crash still loses the writes whose "
+            "latency had not elapsed.");
   reader.finish();
   return disk;
 }

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "sim/scenario/extends.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/suggest.hpp"
@@ -23,9 +24,11 @@ std::string read_own_config(const Value& common, const Value& own, const ParseCo
 }
 
 void read_own_link(Reader link, const ParseContext& context, ServerSettings& own) {
-  if (const auto both = link.take("bandwidth")) own.upload = own.download = both->bandwidth();
-  if (const auto upload = link.take("upload")) own.upload = upload->bandwidth();
-  if (const auto download = link.take("download")) own.download = download->bandwidth();
+  if (key::read(link, "bandwidth", key::bandwidth, own.upload,
+                "Bandwidth of the node's link in each direction."))
+    own.download = own.upload;
+  key::read(link, "upload", key::bandwidth, own.upload, "Bandwidth from the node.");
+  key::read(link, "download", key::bandwidth, own.download, "Bandwidth to the node.");
   link.finish();
   if ((own.upload || own.download) && !context.network->platform.empty())
     link.fail("the platform file sets the bandwidths; leave this key out");
@@ -44,6 +47,8 @@ void override_settings(ServerSettings& server, const ServerSettings& later) {
 void check_config(const ProtocolFormat& format, Reader& config, std::uint32_t nodes) {
   if (format.definition == nullptr) return format.read_config(config, nodes);
   (void)format.definition->read_config(config, nodes);
+  // A definition reads the fields of a struct. A built-in protocol then only describes them here.
+  if (key::recording != nullptr && format.read_config != nullptr) format.read_config(config, nodes);
 }
 
 std::shared_ptr<const Scenario> with_config(const Scenario& scenario, std::string config) {
@@ -69,18 +74,26 @@ std::map<NodeId, ServerSettings> read_servers(Reader& top, const ParseContext& c
   for (const auto& [name, value] : top.object("servers").value().members()) {
     const std::vector<NodeId> named = servers_named(name, value, context.nodes);
     Reader reader = value.object();
+    key::has_free_name(reader, "NODE");
     ServerSettings own;
-    if (const auto config = reader.take("config")) {
+    if (const auto config = key::take(reader, "config", "object",
+                                      "The keys of `config` in which this node "
+                                      "[differs](reference/scenarios.md#per-node-settings).")) {
       if (name.find("..") != std::string::npos)
         config->fail_at_key("cannot be set for a range; give each of these nodes its own entry");
       own.config = read_own_config(top.object("config").value(), *config, context);
     }
-    read_own_link(reader.object("network"), context, own);
-    Reader disk = reader.object("disk");
-    if (const auto latency = disk.take("latency")) own.disk = latency->latency();
-    if (const auto bandwidth = disk.take("bandwidth")) own.disk_bandwidth = bandwidth->bandwidth();
+    read_own_link(key::object(reader, "network", "Bandwidths of the node's own link."), context,
+                  own);
+    Reader disk = key::object(reader, "disk", "Settings of the node's own disk.");
+    key::read(disk, "latency", key::latency, own.disk,
+              {"Latency of the node's disk.", "`disk.latency`"});
+    key::read(disk, "bandwidth", key::bandwidth, own.disk_bandwidth,
+              {"Bandwidth of the node's disk.", "`disk.bandwidth`"});
     disk.finish();
-    (void)reader.take("processor");  // read_processors() reads it
+    // read_processors() reads this key.
+    (void)key::take(reader, "processor", "object",
+                    "The cores of the node's host and the speed of the node. Needs `processors`.");
     reader.finish();
     for (const NodeId node : named) override_settings(servers[node], own);
   }

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parse_twins_sweep.hpp"
 
@@ -66,12 +67,16 @@ void read_pairs(const Value& paired, std::vector<SweepAxis>& axes) {
 // Whether the paths mean anything shows when the points are read, in parse.cpp.
 Sweep read_sweep(Reader reader) {
   Sweep sweep;
-  sweep.repeat = static_cast<std::uint32_t>(reader.integer("repeat", 1, 1, 100'000'000));
+  key::read(reader, "repeat", key::Integer{1, 100'000'000}, sweep.repeat,
+            "Number of runs of each point, with the seeds `seed`, `seed` + 1 and so on.");
   for (const auto& [path, value] : reader.value().members()) {
     if (path == "twins" && is_twins_search(value)) continue;
     if (path != "repeat" && path != "paired") sweep.axes.push_back(read_axis(path, value));
   }
-  if (const auto paired = reader.take("paired")) read_pairs(*paired, sweep.axes);
+  if (const auto paired = key::take(reader, "paired", "list",
+                                    "Lists of axes that have the same number of values, and "
+                                    "advance together instead of being combined."))
+    read_pairs(*paired, sweep.axes);
   return sweep;
 }
 

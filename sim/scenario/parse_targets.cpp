@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/text/parse_number.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/suggest.hpp"
 #include "sim/scenario/units.hpp"
 
@@ -242,7 +243,8 @@ void NoneTwice::add(const Value& at, const std::vector<Target>& targets) {
 std::pair<std::vector<Target>, std::vector<Target>> read_ends(Reader& reader,
                                                               const ParseContext& context) {
   NoneTwice none_twice;
-  const Value from = reader.need("from"), to = reader.need("to");
+  const Value from = key::need(reader, "from", "targets", "The sending ends of the links.");
+  const Value to = key::need(reader, "to", "targets", "The receiving ends of the links.");
   auto ends = std::pair(read_targets(from, context), read_targets(to, context));
   none_twice.add(from, ends.first);
   none_twice.add(to, ends.second);

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "sim/scenario/byzantine_declaration.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/suggest.hpp"
 
 namespace lockstep::sim {
@@ -56,7 +57,8 @@ class TreasonReader {
     if (treason_.kind == Deed::forge) read_forgery();
     if (treason_.kind == Deed::lie) read_lie();
     if (treason_.kind == Deed::equivocate) read_equivocation();
-    if (const auto sign = take_declared("sign")) treason_.sign = sign->boolean();
+    read_declared("sign", key::boolean, treason_.sign,
+                  "With `false`, a changed message keeps its old signatures.");
     reader_.finish();
     return std::move(treason_);
   }
@@ -70,20 +72,36 @@ class TreasonReader {
     require_declaration(value, format_);
     treason_.needs_declaration = true;
   }
-  std::optional<Value> take_declared(std::string_view key) {
-    if (format_.byzantine == nullptr && !reader_.has(key)) return std::nullopt;
-    auto value = reader_.take(key);
+  // These keys need a Byzantine declaration. Errors suggest them only if there is one.
+  template <class Type>
+  std::optional<Value> take_declared(std::string_view name, Type type, key::About about) {
+    if (format_.byzantine == nullptr && !reader_.has(name)) return std::nullopt;
+    auto value = key::take(reader_, name, type, about);
     if (value) needs_declaration(*value);
     return value;
   }
+  template <class Type, class Field>
+  void read_declared(std::string_view name, Type type, Field& field, key::About about) {
+    if (format_.byzantine != nullptr) key::describe(reader_, name, type, field, about);
+    if (const auto value = take_declared(name, type, about)) field = type.read(*value);
+  }
 
   void read_forgery() {
-    const auto signer = take_declared("signer");
+    const auto signer =
+        take_declared("signer", "node",
+                      "Also sends a copy that names this node as its signer, in place of `as`.");
     if (signer) {
-      const auto link = reader_.take("link");
-      treason_.field = link && link->boolean() ? "link" : "signer";
+      bool link = false;
+      key::read(reader_, "link", key::boolean, link,
+                "With `signer`: a copy that is signed as a whole arrives from that node.");
+      treason_.field = link ? "link" : "signer";
     }
-    treason_.sender = read_node(signer ? *signer : reader_.need("as"), context_.nodes);
+    treason_.sender =
+        read_node(signer ? *signer
+                         : key::need(reader_, "as", "node",
+                                     {"The node that the message names as its sender.",
+                                      "required without `signer`"}),
+                  context_.nodes);
   }
 
   std::vector<NodeId> receivers(const Value& value) {
@@ -104,18 +122,23 @@ class TreasonReader {
   }
 
   void read_selectors() {
-    if (const auto to = reader_.take("to")) {
+    if (const auto to = key::take(reader_, "to", "node or list of nodes",
+                                  {"The receivers of the affected messages.", "all nodes"})) {
       if (to->json().is_array() && to->json().empty())
         to->fail("is empty; name a node or leave the key out");
       treason_.to = receivers(*to);
     }
-    if (const auto message = reader_.take("message"))
+    if (const auto message = key::take(reader_, "message", "name",
+                                       {"The type of the affected messages.", "all types"}))
       treason_.message = one_of(*message, with_type_names({}, format_));
-    if (const auto phase = take_declared("phase"))
+    if (const auto phase =
+            take_declared("phase", "name", {"The phase of the affected messages.", "all phases"}))
       treason_.phase = one_of(*phase, phase_names(format_));
-    treason_.ratio = reader_.ratio("ratio", treason_.ratio);
+    key::read(reader_, "ratio", key::ratio, treason_.ratio,
+              "The fraction of the matching messages that is affected.");
     std::uint32_t& times = treason_.times;
-    times = static_cast<std::uint32_t>(reader_.integer("times", times, 1, UINT32_MAX));
+    key::read(reader_, "times", key::Integer{1, UINT32_MAX}, times,
+              {"The strategy ends after affecting this many messages.", "no limit"});
   }
 
   // Of one type of message, or with an empty name of all types.
@@ -132,7 +155,9 @@ class TreasonReader {
   }
 
   void read_field() {
-    const Value field = reader_.need("field");
+    const Value field = key::need(reader_, "field", key::string,
+                                  {"The path of the changed field, such as `entries.term`.",
+                                   "required, except in a `lie` with `as`"});
     const std::string& message = treason_.as.empty() ? treason_.message : treason_.as;
     treason_.field = field.string();
     for (const MessageFormat* type : alterable_types(format_)) {
@@ -164,15 +189,32 @@ class TreasonReader {
   }
 
   void read_lie() {
-    if (const auto as = reader_.take("as")) treason_.as = one_of(*as, with_type_names({}, format_));
+    if (const auto as =
+            key::take(reader_, "as", "name",
+                      "The type that the message gets. It keeps the fields that both types have."))
+      treason_.as = one_of(*as, with_type_names({}, format_));
     if (!treason_.as.empty() && !reader_.has("field")) return;
     read_field();
     require_one({"set", "add", "heard", "keep"});
-    if (const auto set = reader_.take("set")) read_set(*set);
-    if (const auto add = reader_.take("add")) treason_.amount = read_amount(*add);
-    if (const auto heard = take_declared("heard")) treason_.heard = heard->integer(1, 64);
-    if (const auto keep = take_declared("keep")) treason_.keep = keep->integer(0, 1'000'000);
-    if (const auto item = take_declared("item")) treason_.item = read_amount(*item);
+    if (const auto set = key::take(
+            reader_, "set", "any value",
+            "The new value of the field. Without a Byzantine declaration, it must be a number."))
+      read_set(*set);
+    if (const auto add =
+            key::take(reader_, "add", "signed number",
+                      "The amount that is added to a number, or appended to a string."))
+      treason_.amount = read_amount(*add);
+    read_declared("heard", key::Integer{1, 64}, treason_.heard,
+                  {"Uses another value that a faulty node sent or received in a field of this "
+                   "name. 1 selects the latest.",
+                   "none"});
+    read_declared("keep", key::Integer{0, 1'000'000}, treason_.keep,
+                  "Shortens a list to this length.");
+    if (const auto item = take_declared(
+            "item", "signed number",
+            {"Changes only this item of a list. 0 is the first item, and -1 the last.",
+             "all items"}))
+      treason_.item = read_amount(*item);
   }
 
   void read_set(const Value& value) {
@@ -192,9 +234,16 @@ class TreasonReader {
   void read_equivocation() {
     read_field();
     require_one({"add", "values"});
-    if (const auto add = reader_.take("add")) treason_.amount = read_amount(*add);
-    if (const auto camps = take_declared("camps")) read_camps(*camps);
-    const auto values = take_declared("values");
+    if (const auto add = key::take(
+            reader_, "add", "signed number",
+            "The amount by which the field differs from one receiver or camp to the next."))
+      treason_.amount = read_amount(*add);
+    if (const auto camps =
+            take_declared("camps", "list of groups",
+                          "Groups of receivers. All members of a group get the same value."))
+      read_camps(*camps);
+    const auto values =
+        take_declared("values", "list", "One value of the field for each camp, in place of `add`.");
     if (!values) return;
     for (const Value& item : one_or_more(*values)) treason_.values.push_back(item.json().dump());
     if (treason_.values.size() != treason_.camps.size())
@@ -221,10 +270,16 @@ class TreasonReader {
 
 Treason read_treason(Reader item, const ParseContext& context) {
   std::optional<std::pair<Deed, Value>> found;
-  for (const Deed kind :
-       {Deed::silent, Deed::lie, Deed::equivocate, Deed::replay, Deed::forge, Deed::collude}) {
+  static constexpr std::pair<Deed, const char*> strategies[] = {
+      {Deed::silent, "Drops the message."},
+      {Deed::lie, "Changes a field of the message, or its type."},
+      {Deed::equivocate, "Changes a field differently for each receiver."},
+      {Deed::replay, "Also sends an earlier message again."},
+      {Deed::forge, "Names another node as the sender or the signer."},
+      {Deed::collude, "Also sends the message in the name of every other faulty node."}};
+  for (const auto& [kind, description] : strategies) {
     if (kind == Deed::collude && !context.format.byzantine && !item.has("collude")) continue;
-    const auto value = item.take(name_of(kind));
+    const auto value = key::take(item, name_of(kind), "object", description);
     if (!value) continue;
     if (found) value->fail_at_key("two behaviours in one entry; split it into two entries");
     found.emplace(kind, *value);

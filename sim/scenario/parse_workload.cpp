@@ -5,8 +5,10 @@
 
 #include "sim/base/file_extension.hpp"
 #include "sim/scenario/file_workload.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/protocol_description.hpp"
+#include "sim/scenario/protocol_keys.hpp"
 #include "sim/scenario/suggest.hpp"
 
 namespace lockstep::sim {
@@ -16,10 +18,25 @@ constexpr std::uint32_t most_pipeline = 100'000;
 constexpr std::uint32_t no_limit = std::numeric_limits<std::uint32_t>::max();
 constexpr std::uint32_t most_keys = 1'000'000;
 constexpr std::uint32_t most_value_bytes = 16 * 1024 * 1024;
-constexpr std::uint32_t most_weight = 1'000'000;
+constexpr key::Integer weight_in_mix{0, 1'000'000};
 constexpr std::uint64_t most_preloaded_bytes = 256 * 1024 * 1024;
 
-void read_mix(const Value& value, const ProtocolFormat& format, Workload& workload) {
+void read_mix(Reader& reader, const ProtocolFormat& format, Workload& workload) {
+  if (key::recording != nullptr) {
+    Json usual;
+    for (const auto& [verb, weight] : workload.mix) usual[verb] = weight;
+    key::declare_default(
+        reader, "mix", "object", usual,
+        "Relative weights of the protocol's operations. Raft has `put`, `get`, `delete`, "
+        "`append` and `cas`, the Lamport log `post`, the elections `put`, and `store` "
+        "[more operations](protocols/store.md#workloads). A file search has `search` and "
+        "`fetch`, and a fetched file becomes a further copy.");
+    for (const std::string& verb : format.operations)
+      key::declare(reader, "mix." + verb, weight_in_mix, "Relative weight of this operation.");
+  }
+  const auto mix = reader.take("mix");
+  if (!mix) return;
+  const Value& value = *mix;
   workload.mix.clear();
   std::uint32_t total = 0;
   for (const auto& [verb, weight] : value.members()) {
@@ -28,7 +45,7 @@ void read_mix(const Value& value, const ProtocolFormat& format, Workload& worklo
       weight.fail_at_key("unknown operation " + in_quotes(verb) + "; " +
                          suggestion(verb, format.operations));
     }
-    workload.mix.emplace_back(verb, static_cast<std::uint32_t>(weight.integer(0, most_weight)));
+    workload.mix.emplace_back(verb, static_cast<std::uint32_t>(weight_in_mix.read(weight)));
     total += workload.mix.back().second;
   }
   const std::string example = takes_file_workload(format) ? "search" : "get";
@@ -69,7 +86,8 @@ void read_arguments(const Value& value, Operation& operation) {
 }
 
 Operation read_operation(Reader reader, const ParseContext& context) {
-  const Value at = reader.need("at");
+  const Value at =
+      key::need(reader, "at", key::duration, "The time at which the operation starts.");
   if (at.duration() >= context.duration) {
     at.fail("not before the end of the scenario, " + to_text(context.duration) +
             "; make it earlier or the duration longer");
@@ -110,39 +128,55 @@ Ratio read_zipf_exponent(const Value& value) {
 }
 
 void read_load(Reader& reader, Workload& workload) {
-  if (const auto rate = reader.take("rate")) workload.rate = rate->rate();
-  workload.think = reader.duration("think", workload.think);
+  key::read(reader, "rate", key::rate, workload.rate,
+            "Total rate of operations, which then start at random times (an open loop). A workload "
+            "without clients requires it.");
+  key::read(reader, "think", key::duration, workload.think,
+            "Pause between a response and the next operation in a closed loop. Cannot be combined "
+            "with `rate`.");
   if (workload.rate && reader.has("think"))
     reader.fail("think",
                 "'rate' (open loop) and 'think' (closed loop) exclude each other; keep one of rate "
                 "and think");
-  workload.pipeline =
-      static_cast<std::uint32_t>(reader.integer("pipeline", workload.pipeline, 1, most_pipeline));
-  workload.keys = static_cast<std::uint32_t>(reader.integer("keys", workload.keys, 1, most_keys));
-  workload.value_bytes = static_cast<std::uint32_t>(
-      reader.integer("value_bytes", workload.value_bytes, 1, most_value_bytes));
-  if (const auto zipf = reader.take("zipf")) {
+  key::read(reader, "pipeline", key::Integer{1, most_pipeline}, workload.pipeline,
+            "Maximum number of outstanding operations per client. Further operations queue in the "
+            "client, which adds to their latency. With `rate` or with only a `script`, the default "
+            "is unlimited.");
+  key::read(reader, "keys", key::Integer{1, most_keys}, workload.keys,
+            "Number of keys, or of files in a file search, named k1, k2 and so on.");
+  key::read(reader, "value_bytes", key::Integer{1, most_value_bytes}, workload.value_bytes,
+            "Minimum length of a written value, or the size of each file in a file search. Every "
+            "value is unique.");
+  if (const auto zipf =
+          key::take(reader, "zipf", "number",
+                    {"Exponent s of a Zipfian choice of keys, from 0 to 4. The probability of the "
+                     "key with the number i is proportional to 1/i^s.",
+                     "uniform keys"})) {
     workload.zipf = read_zipf_exponent(*zipf);
     workload.ycsb_keys = false;
   }
-  if (const auto operations = reader.take("operations"))
-    workload.operations = operations->integer(0, std::uint64_t{1} << 40);
+  key::read(reader, "operations", key::Integer{0, std::uint64_t{1} << 40}, workload.operations,
+            {"Maximum total number of operations.", "unlimited"});
 }
 
 void read_connect(Reader& reader, const ParseContext& context, Workload& workload) {
   (void)reader.take("placement");  // read_network() reads it
-  const auto connect = reader.take("connect");
+  const auto connect = key::read(
+      reader, "connect", key::choice("random", "nearest"), workload.connect,
+      {"The [node to which a client sends](reference/scenarios.md#clients-in-regions) first.",
+       "a random node"});
   if (!connect) return;
-  workload.connect = static_cast<Connect>(connect->choice({"random", "nearest"}));
   if (workload.connect == Connect::nearest && !context.network->regions)
     connect->fail("no node is nearer than another without regions; set network.regions");
 }
 
 // The first key is the shared one, and each client has one of the others.
 void read_conflict_rate(Reader& reader, const ProtocolFormat& format, Workload& workload) {
-  const auto rate = reader.take("conflict_rate");
+  const auto rate = key::read(
+      reader, "conflict_rate", key::ratio, workload.conflict_rate,
+      "Share of the operations that use the common key k1. Every other operation uses a key of its "
+      "client that no other outstanding operation uses. Cannot be combined with `keys` or `zipf`.");
   if (!rate) return;
-  workload.conflict_rate = rate->ratio();
   for (const char* key : {"keys", "zipf"}) {
     if (reader.has(key))
       reader.fail(key, "'conflict_rate' chooses the keys too; keep one of them");
@@ -155,26 +189,37 @@ void read_conflict_rate(Reader& reader, const ProtocolFormat& format, Workload& 
 }
 
 void read_patience(Reader& reader, Workload& workload) {
-  workload.timeout = reader.positive_duration("timeout", workload.timeout);
-  workload.attempt_timeout = reader.positive_duration("attempt_timeout", workload.attempt_timeout);
+  key::read(reader, "timeout", key::positive_duration, workload.timeout,
+            "Timeout of an operation, after which its outcome is unknown.");
+  key::read(reader, "attempt_timeout", key::positive_duration, workload.attempt_timeout,
+            "Timeout of one attempt, after which the client retries at another node.");
   if (!reader.has("attempt_timeout"))
     workload.attempt_timeout = std::min(workload.attempt_timeout, workload.timeout);
   if (workload.attempt_timeout > workload.timeout) {
     reader.fail("attempt_timeout", "longer than the timeout of the operation, " +
                                        to_text(workload.timeout) + "; make it shorter");
   }
-  workload.backoff = reader.range("backoff", workload.backoff);
-  const bool congestion_control = reader.boolean("congestion_control", false);
-  if (reader.has("congestion_control")) workload.congestion_control = congestion_control;
-  if (const auto pause = reader.take("max_pause")) workload.max_pause = pause->duration();
+  key::read(reader, "backoff", key::range, workload.backoff,
+            "Shortest and longest delay before a retry.");
+  key::read(reader, "congestion_control", key::boolean, workload.congestion_control,
+            {"Clients start fewer operations and retry later while replies are slow.",
+             "on in a [throughput experiment](explanation/performance_model.md#overload)"});
+  key::read(reader, "max_pause", key::duration, workload.max_pause,
+            {"Longest pause that congestion control puts between operations or attempts. `\"0 s\"` "
+             "turns the pauses off.",
+             "[grows with `clients`](explanation/performance_model.md#very-many-clients)"});
 }
 
 void read_span(Reader& reader, const ParseContext& context, Workload& workload) {
-  workload.start = Instant(reader.duration("start", Duration(0)).ns());
+  Duration start;
+  key::read(reader, "start", key::duration, start, "Time at which the load starts.");
+  workload.start = Instant(start.ns());
   if (workload.start.since_start() >= context.duration)
     reader.fail("start", "not before the end of the scenario, " + to_text(context.duration));
-  if (const auto stop = reader.take("stop")) {
-    workload.stop = Instant(stop->duration().ns());
+  std::optional<Duration> end;
+  if (const auto stop = key::read(reader, "stop", key::duration, end,
+                                  {"Time at which the load stops.", "the end of the run"})) {
+    workload.stop = Instant(end->ns());
     if (*workload.stop <= workload.start)
       stop->fail("the load stops before it starts, at " + to_text(workload.start) +
                  "; make 'stop' later");
@@ -182,8 +227,11 @@ void read_span(Reader& reader, const ParseContext& context, Workload& workload) 
 }
 
 void read_window(Reader& reader, const ParseContext& context, Workload& workload) {
-  workload.warm_up = reader.duration("warm_up", workload.warm_up);
-  const auto window = reader.take("window");
+  key::read(reader, "warm_up", key::duration, workload.warm_up,
+            {"Time from `start` to the [measured window](reference/scenarios.md#measured-window).",
+             "no window"});
+  const auto window = key::take(reader, "window", key::positive_duration,
+                                {"Length of the measured window.", "until the load stops"});
   if (!window && !reader.has("warm_up")) return;
   const Instant run_end = Instant() + context.duration;
   const Instant load_end = std::min(workload.stop.value_or(run_end), run_end);
@@ -242,12 +290,17 @@ void restrict_to_one_key(const Reader& reader, Workload& workload) {
 
 void read_sessions(Reader& reader, const ProtocolFormat& format, Workload& workload) {
   const hosted::Service* const service = hosted::service_of(format);
-  if (const auto move = reader.take("move")) {
+  if (const auto move = key::take(reader, "move", key::ratio,
+                                  {"Share of the operations for which the client of a service "
+                                   "[moves to another node](reference/services.md#sessions).",
+                                   "a quarter for a weak service, otherwise 0"})) {
     if (service == nullptr || service->open_clients || service->sticky || format.byzantine)
       move->fail_at_key("the clients of " + format.name + " choose their own nodes; leave it out");
     workload.move = move->ratio();
   }
-  if (const auto poll = reader.take("poll")) {
+  if (const auto poll = key::take(reader, "poll", key::positive_duration,
+                                  "Interval of the reads that measure a service's [time to "
+                                  "converge](reference/services.md#staleness).")) {
     if (service == nullptr || service->models.at(0).is_linearizable() || service->open_clients ||
         std::ranges::none_of(service->models, &hosted::ConsistencyModel::is_convergence))
       poll->fail_at_key(
@@ -271,7 +324,7 @@ Workload read_requests_of_peers(Reader reader, const ParseContext& context) {
   workload.mix = {{"search", 1}};
   workload.value_bytes = 1024;
   read_load(reader, workload);
-  if (const auto mix = reader.take("mix")) read_mix(*mix, context.format, workload);
+  read_mix(reader, context.format, workload);
   read_span(reader, context, workload);
   const FileWorkload files = read_file_workload(reader, context.format, context.nodes);
   reader.finish();
@@ -293,7 +346,8 @@ std::string how_to_declare_a_service(const ProtocolFormat& format) {
 
 Operation read_untimed_operation(Reader reader, const ParseContext& context) {
   Operation operation;
-  operation.client = read_client(reader.need("client"), context);
+  operation.client = read_client(
+      key::need(reader, "client", "client", "The client that performs the operation."), context);
   for (const std::string& verb : context.format.operations) {
     const auto value = reader.take(verb);
     if (!value || verb == operation.verb) continue;  // a client may redefine an operation
@@ -330,22 +384,27 @@ Workload read_workload(Reader reader, const ParseContext& context) {
   const hosted::Service* const service = hosted::service_of(context.format);
   if (service != nullptr) set_default_mix(*service, workload);
   if (operations.size() == 1) workload.mix = {{operations.front(), 1}};
-  const auto preset = reader.take("preset");
+  const auto preset = key::take(reader, "preset", "name",
+                                "A [YCSB workload](reference/scenarios.md#ycsb-presets).");
   if (preset) apply_preset(*preset, context.format, workload);
   read_load(reader, workload);
   read_conflict_rate(reader, context.format, workload);
   read_connect(reader, context, workload);
-  if (const auto mix = reader.take("mix")) read_mix(*mix, context.format, workload);
+  read_mix(reader, context.format, workload);
   read_sessions(reader, context.format, workload);
   read_patience(reader, workload);
   read_span(reader, context, workload);
   read_window(reader, context, workload);
   const bool can_preload = serves_get_and_put(context.format) &&
                            (service == nullptr || service->kind != hosted::Service::Kind::custom);
-  const bool preload = reader.boolean("preload", preset && can_preload);
+  bool preload = preset && can_preload;
+  key::read(reader, "preload", key::boolean, preload,
+            "Write every key once, at even intervals in the first half of the warm-up. At most 256 "
+            "MiB. A `preset` turns this on by default.");
   if (preload && !can_preload)
     reader.fail("preload", "the protocol serves no key-value store or register; leave it out");
-  if (const auto script = reader.take("script")) {
+  if (key::recording != nullptr) declare_script_operations(reader, context.format);
+  if (const auto script = key::take(reader, "script", "list", "Operations at fixed times.")) {
     for (const Value& item : script->items())
       workload.script.push_back(read_operation(item.object(), context));
   }

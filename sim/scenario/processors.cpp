@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/read_files.hpp"
 
 namespace lockstep::sim {
@@ -17,6 +18,13 @@ Duration read_cost(const Value& value) {
   if (cost > max_cost) value.fail("is above 10 s; write a lower cost, such as \"50 us\"");
   return cost;
 }
+
+struct CostType {
+  using Read = Duration;
+  static key::Form form() { return key::duration.form(); }
+  static Duration read(const Value& value) { return read_cost(value); }
+  static Json show(Duration cost) { return key::show_duration(cost); }
+};
 
 // A duration has whole nanoseconds, but a byte often costs less than one.
 std::int64_t read_picoseconds(const Value& value) {
@@ -34,18 +42,29 @@ std::int64_t read_picoseconds(const Value& value) {
 
 // Keeps the costs that the object does not name.
 void read_costs(Reader& reader, const ProtocolFormat& format, ProcessorCosts& costs) {
-  const std::pair<const char*, Duration*> keys[] = {{"step", &costs.step},
-                                                    {"request", &costs.request},
-                                                    {"signature", &costs.signature},
-                                                    {"verification", &costs.verification},
-                                                    {"send", &costs.send},
-                                                    {"receive", &costs.receive},
-                                                    {"sync", &costs.sync}};
-  for (const auto& [key, cost] : keys) {
-    if (const auto value = reader.take(key)) *cost = read_cost(*value);
-  }
-  if (const auto value = reader.take("byte")) costs.byte_ps = read_picoseconds(*value);
-  for (const auto& [type, value] : reader.object("message_types").value().members()) {
+  key::read(reader, "step", CostType(), costs.step, "Serial cost of each step.");
+  key::read(reader, "request", CostType(), costs.request,
+            "Serial cost of a step that handles a request.");
+  key::read(reader, "signature", CostType(), costs.signature,
+            "Serial cost of each signature that a step makes.");
+  key::read(reader, "verification", CostType(), costs.verification,
+            "Parallel cost of each signature that a step verifies.");
+  key::read(reader, "send", CostType(), costs.send,
+            "Parallel cost of sending a message, request or reply over the network.");
+  key::read(reader, "receive", CostType(), costs.receive,
+            "Parallel cost of receiving a message, request or reply from the network.");
+  key::read(reader, "sync", CostType(), costs.sync,
+            "Parallel cost of each completed sync of the disk.");
+  if (const auto value = key::take(reader, "byte", "duration",
+                                   {"Parallel cost of each encoded byte that is sent or received. "
+                                    "From `\"0.001 ns\"` to `\"1 ms\"`.",
+                                    "no cost"}))
+    costs.byte_ps = read_picoseconds(*value);
+  const Reader types = key::object(reader, "message_types",
+                                   {"Serial cost of a step that handles a message of the given "
+                                    "type, as in `{ \"append_entries\": \"10 us\" }`.",
+                                    "no cost"});
+  for (const auto& [type, value] : types.value().members()) {
     require_message(type, value, format);
     costs.message_types[type] = read_cost(value);
   }
@@ -67,9 +86,10 @@ ProcessorCosts load_costs(const Value& name, const ProtocolFormat& format) {
 
 Processors::Override read_hardware(Reader& reader) {
   Processors::Override hardware;
-  if (const auto cores = reader.take("cores"))
-    hardware.cores = static_cast<std::uint32_t>(cores->integer(1, max_cores));
-  if (const auto speed = reader.take("speed")) {
+  key::read(reader, "cores", key::Integer{1, max_cores}, hardware.cores,
+            {"Cores of each host.", "one, or as in the platform"});
+  if (const auto speed = key::take(reader, "speed", "number",
+                                   {"Divides all costs. From 0.001 to 1000.", "unchanged"})) {
     hardware.speed = speed->json().is_number() ? speed->json().get<double>() : 0;
     if (*hardware.speed < min_speed || *hardware.speed > max_speed)
       speed->fail("must be a number from 0.001 to 1000; write 2 for twice the speed");
@@ -84,13 +104,20 @@ std::shared_ptr<const Processors> read_processors(Reader& top, const ParseContex
   Reader reader = top.object("processors");
   if (!present && !top.has("servers")) return nullptr;
   auto processors = std::make_shared<Processors>();
-  if (const auto name = reader.take("costs")) processors->costs = load_costs(*name, context.format);
+  if (const auto name =
+          key::take(reader, "costs", "path",
+                    "Path of a file with any of the costs, as [`calibrate`](how-to/calibrate.md) "
+                    "writes it. The scenario's costs override them."))
+    processors->costs = load_costs(*name, context.format);
   read_costs(reader, context.format, processors->costs);
   const Processors::Override hardware = read_hardware(reader);
   processors->cores = hardware.cores;
   processors->speed = hardware.speed.value_or(1);
-  if (const auto hosts = reader.take("hosts")) {
-    processors->hosts = static_cast<std::uint32_t>(hosts->integer(1, 1'000'000));
+  if (const auto hosts =
+          key::read(reader, "hosts", key::Integer{1, 1'000'000}, processors->hosts,
+                    {"Number of hosts whose cores the nodes share, in turn. Each node keeps its "
+                     "own link and disk. Cannot be combined with a platform.",
+                     "one for each node"})) {
     if (!context.network->platform.empty())
       hosts->fail("cannot be combined with a platform; place the nodes with network.hosts");
   }

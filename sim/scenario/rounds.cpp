@@ -4,11 +4,13 @@
 
 #include "sim/scenario/adversary.hpp"
 #include "sim/scenario/byzantine_declaration.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_treason.hpp"
 
 namespace lockstep::byzantine {
 namespace {
 
+namespace key = sim::key;
 using sim::Reader;
 using sim::Value;
 
@@ -22,46 +24,77 @@ class RoundReader {
   Round read(Reader reader) {
     Round round;
     read_numbers(reader, round);
-    if (const auto leader = reader.take("leader")) {
+    if (const auto leader = key::take(reader, "leader", "node",
+                                      "The round's leader. If it is a twin, both copies lead.")) {
       if (!context_.format.byzantine->has_leaders)
         leader->fail_at_key("the protocol " + context_.format.name +
                             " takes no leaders from the scenario; leave the key out");
       round.leader = sim::read_node(*leader, context_.nodes);
     }
-    if (const auto partition = reader.take("partition")) round.partition = groups(*partition);
-    Reader phases = reader.object("phases");
+    if (const auto partition = key::take(
+            reader, "partition", "list of groups",
+            "Groups between which no message passes. A copy or client in no group reaches "
+            "everyone. The group `[\"rest\"]` has the remaining nodes and copies."))
+      round.partition = groups(*partition);
+    Reader phases =
+        key::object(reader, "phases",
+                    "Partitions that replace `partition` for a phase or a message type, as in "
+                    "`{\"vote\": [[\"n1\"], [\"rest\"]]}`. `[]` connects all nodes.");
     for (const std::string& phase : sim::phase_names(context_.format)) {
       if (const auto own = phases.take(phase)) round.phases.emplace_back(phase, groups(*own));
     }
     phases.finish();
-    for (const Value& item : entries(reader, "drop")) round.drops.push_back(drop(item.object()));
-    for (const Value& item : entries(reader, "changes"))
+    for (const Value& item :
+         entries(reader, "drop",
+                 "Messages that are lost in one direction, as in `[{\"from\": \"n2\", \"to\": "
+                 "\"n3\", \"phase\": \"vote\"}]`. A missing key matches all nodes or phases."))
+      round.drops.push_back(drop(item.object()));
+    key::declare(reader, "changes[].from", "node or list of nodes",
+                 {"The traitors that apply the strategy.", key::required});
+    for (const Value& item : entries(
+             reader, "changes",
+             "[Strategies](reference/byzantine.md#strategies) of traitors. `from` is a node or a "
+             "list, and includes both copies of a twin. These nodes are faulty from the start."))
       round.changes.push_back(change(item.object()));
-    for (const Value& item : list(reader, "crash")) round.crash.push_back(node(item));
-    for (const Value& item : list(reader, "restart")) round.restart.push_back(node(item));
-    for (const Value& item : list(reader, "wipe")) round.wipe.push_back(node(item));
-    if (const auto until = reader.take("until_round"))
-      round.until_round = until->integer(round.last + 1, 2 * last_listed_round);
+    for (const Value& item :
+         list(reader, "crash", "The copies that crash when the entry's first round begins."))
+      round.crash.push_back(node(item));
+    for (const Value& item :
+         list(reader, "restart", "The copies that restart when the entry's first round begins."))
+      round.restart.push_back(node(item));
+    for (const Value& item :
+         list(reader, "wipe",
+              "The copies that restart with an empty disk when the entry's first round begins."))
+      round.wipe.push_back(node(item));
+    key::read(reader, "until_round", key::Integer{round.last + 1, 2 * last_listed_round},
+              round.until_round,
+              "Makes `partition`, `phases` and `drop` hold messages until this later round or a "
+              "higher one begins, or until `calm.after` if that is earlier.");
     reader.finish();
     return round;
   }
 
  private:
-  static std::vector<Value> entries(Reader& reader, const std::string& key) {
-    const auto value = reader.take(key);
+  static std::vector<Value> entries(Reader& reader, const char* name, key::About about) {
+    const auto value = key::take(reader, name, "list", about);
     return value ? value->items() : std::vector<Value>();
   }
-  static std::vector<Value> list(Reader& reader, const std::string& key) {
-    const auto value = reader.take(key);
+  static std::vector<Value> list(Reader& reader, const char* name, key::About about) {
+    const auto value = key::take(reader, name, "node or list of nodes", about);
     return value ? sim::one_or_more(*value) : std::vector<Value>();
   }
 
   void read_numbers(Reader& reader, Round& round) {
-    round.first = reader.integer("round", next_, 0, last_listed_round);
+    round.first = next_;
+    key::read(reader, "round", key::Integer{0, last_listed_round}, round.first,
+              {"The round's number.", "counts up from the protocol's first round"});
     if (round.first < next_)
       reader.fail("round", "rounds are listed once each, in ascending order; write " +
                                std::to_string(next_) + " or more");
-    next_ = round.first + reader.integer("repeat", 1, 1, last_listed_round);
+    std::uint64_t repeat = 1;
+    key::read(reader, "repeat", key::Integer{1, last_listed_round}, repeat,
+              "The number of consecutive rounds to which the entry applies.");
+    next_ = round.first + repeat;
     round.last = next_ - 1;
     if (round.last > last_listed_round)
       reader.fail("goes past round " + std::to_string(last_listed_round) + "; list fewer rounds");
@@ -106,10 +139,16 @@ class RoundReader {
 
   [[nodiscard]] Drop drop(Reader reader) const {
     Drop result;
-    for (const Value& item : list(reader, "from")) result.from.push_back(endpoint(item));
-    for (const Value& item : list(reader, "to")) result.to.push_back(endpoint(item));
+    for (const Value& item :
+         list(reader, "from", {"The senders whose messages are lost.", "everyone"}))
+      result.from.push_back(endpoint(item));
+    for (const Value& item :
+         list(reader, "to", {"The receivers whose messages are lost.", "everyone"}))
+      result.to.push_back(endpoint(item));
     const auto phases = sim::phase_names(context_.format);
-    if (const auto phase = reader.take("phase")) result.phase = phases[phase->choice(phases)];
+    if (const auto phase = key::take(reader, "phase", "name",
+                                     {"The phase or type of the lost messages.", "all phases"}))
+      result.phase = phases[phase->choice(phases)];
     reader.finish();
     return result;
   }
@@ -129,14 +168,21 @@ class RoundReader {
 
 Calm read_calm(Reader reader, const sim::ProtocolFormat& format) {
   Calm calm;
-  if (const auto after = reader.take("after")) calm.after = after->positive_duration();
-  if (const auto within = reader.take("progress_within")) {
-    calm.progress_within = within->positive_duration();
+  key::read(reader, "after", key::positive_duration, calm.after,
+            {"The time from the beginning of each round until its `partition`, `phases` and `drop` "
+             "heal. Its `changes` stay.",
+             "never"});
+  if (const auto within =
+          key::read(reader, "progress_within", key::positive_duration, calm.progress_within,
+                    {"The deadline for `progress`. It counts from the last fault or request, the "
+                     "last listed round that began or healed, and `limits.stable_from`.",
+                     "not checked"})) {
     if (format.byzantine->progress == Progress::none)
       within->fail_at_key("the protocol " + format.name +
                           " declares no kind of progress; use expect.recovers_within");
   }
-  calm.stop = reader.boolean("stop", calm.stop);
+  key::read(reader, "stop", key::boolean, calm.stop,
+            "Whether the run ends as soon as `progress` has been checked.");
   reader.finish();
   return calm;
 }

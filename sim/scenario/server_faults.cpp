@@ -2,15 +2,15 @@
 
 #include <charconv>
 
-#include "sim/scenario/reader.hpp"
+#include "sim/scenario/key.hpp"
 
 namespace lockstep::sim {
 namespace {
 
 constexpr std::string_view server_order_mark = "server:";
 
-std::vector<std::string> read_fuzz_choices(Reader& fuzz, const char* key) {
-  const auto value = fuzz.take(key);
+std::vector<std::string> read_fuzz_choices(Reader& fuzz, const char* name, key::About about) {
+  const auto value = key::take(fuzz, name, "name or list of names", about);
   if (!value) return {};
   std::vector<std::string> texts;
   for (const Value& item : value->json().is_array() ? value->items() : std::vector{*value})
@@ -19,9 +19,9 @@ std::vector<std::string> read_fuzz_choices(Reader& fuzz, const char* key) {
   return texts;
 }
 
-std::optional<CountRange> read_count_range(Reader& fuzz, const char* key, const std::string& unit,
-                                           std::uint32_t most) {
-  const auto value = fuzz.take(key);
+std::optional<CountRange> read_count_range(Reader& fuzz, const char* name, const std::string& unit,
+                                           std::uint32_t most, const char* description) {
+  const auto value = key::take(fuzz, name, "range of numbers", {description, "as in `workload`"});
   if (!value) return std::nullopt;
   const std::string text = value->json().is_string() ? value->string() : "";
   std::string_view rest = text;
@@ -54,12 +54,24 @@ std::optional<ServerOrder> ServerOrder::of_verb(std::string_view verb) {
 }
 
 ServerFuzzing read_server_fuzzing(Reader& fuzz) {
-  return {.tasks = read_fuzz_choices(fuzz, "tasks"),
-          .processes = read_fuzz_choices(fuzz, "processes"),
-          .files = read_fuzz_choices(fuzz, "files"),
-          .keys = read_count_range(fuzz, "keys", "", 1'000'000),
-          .clients = read_count_range(fuzz, "clients", "", 200),
-          .rate = read_count_range(fuzz, "rate", " /s", 1'000'000)};
+  return {.tasks = read_fuzz_choices(
+              fuzz, "tasks", {"The tasks from which `run` chooses.", "all of `config.tasks`"}),
+          .processes = read_fuzz_choices(
+              fuzz, "processes",
+              {"The values of `name` from which `kill_process` chooses.", "any process"}),
+          .files = read_fuzz_choices(
+              fuzz, "files",
+              {"The values of `file` from which `flip`, `truncate` and `fail_write` choose.",
+               "any file"}),
+          .keys = read_count_range(
+              fuzz, "keys", "", 1'000'000,
+              "The range from which each seed takes its number of keys, such as `\"1..8\"`."),
+          .clients = read_count_range(fuzz, "clients", "", 200,
+                                      "The range from which each seed takes its number of clients. "
+                                      "A run with another number of clients repeats `prepare`."),
+          .rate = read_count_range(
+              fuzz, "rate", " /s", 1'000'000,
+              "The range from which each seed takes its rate, such as `\"10..100 /s\"`.")};
 }
 
 }  // namespace lockstep::sim

@@ -5,6 +5,8 @@
 #include <set>
 #include <utility>
 
+#include "sim/scenario/key.hpp"
+
 namespace lockstep::sim {
 namespace {
 
@@ -17,12 +19,19 @@ const Seat* seat_in(const Seats& seats, NodeId node) {
 
 RosterSettings read_roster_settings(Reader& config, std::uint32_t nodes) {
   RosterSettings settings;
-  settings.members = static_cast<std::uint32_t>(config.integer("members", 0, 1, nodes));
-  settings.named = config.boolean("named", true);
+  key::read(config, "members", key::Integer{1, nodes, "`nodes`"}, settings.members,
+            {"Number of initial members. With this key, the membership can change.", "all nodes"});
+  key::read(config, "named", key::boolean, settings.named,
+            key::not_in_lockstepd(
+                "With `false`, all nodes are members, and their disks are recorded only "
+                "after the action `name_members`."));
   if (!settings.named && settings.members != 0 && settings.members != nodes)
     config.fail("named", "all nodes are members until a name_members action; leave 'members' out");
   if (!settings.named) settings.members = nodes;
-  settings.every = config.positive_duration("consent_every", settings.every);
+  key::read(
+      config, "consent_every", key::positive_duration, settings.every,
+      key::not_in_lockstepd(
+          "Interval at which the simulator reports the committed membership to the members."));
   return settings;
 }
 

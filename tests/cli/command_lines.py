@@ -25,6 +25,7 @@ LOCKSTEP = [
         "--junit": One("x"), "--jobs": JOBS}),
     ("validate", "STORY STORY", {}),
     ("list", "scenarios", {"--rules": SWITCH, "--protocol": One("raft"), "--json": SWITCH}),
+    ("help", "network.loss", {"--json": SWITCH}),
     ("show", "STORY", {**SCENARIO, "--regions": SWITCH}),
     ("sweep", "STORY", {
         **SCENARIO, "--jobs": JOBS, "--shard": One("1/3", "4/3", "0/3", "half", ""),

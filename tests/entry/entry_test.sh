@@ -28,6 +28,15 @@ for case in 'test:./lockstep test quick' 'demo:--fabric' 'demo files:--fabric' \
   lacks out '```'
   is 'the calls' "$(<"$calls")" ''
 done
+for case in 'test:./lockstep test quick' 'demo files:--fabric' 'run:Usage: lockstep run' 'ctl:Usage: lockstepctl'; do
+  # shellcheck disable=SC2086  # one or two words
+  entry help ${case%%:*}
+  is 'exit code' "$code" 0
+  has out "${case#*:}"
+done
+entry help --no-such-flag
+is 'exit code' "$code" 0
+has out './lockstep run FILE'
 entry
 is 'exit code' "$code" 64
 has err './lockstep demo'

@@ -102,8 +102,9 @@ def words_of(schema):
 def undocumented(schema):
     docs = PAGE.parent.parent
     pages = (PAGE, PAGE.with_name("assertions.md"), PAGE.with_name("exploration.md"), PAGE.with_name("byzantine.md"),
-             PAGE.with_name("rules.md"), *docs.glob("reference/program*.md"),
-             PAGE.with_name("byzantine_search.md"), *docs.glob("protocols/*.md"))
+             PAGE.with_name("rules.md"), PAGE.with_name("limits.md"), *docs.glob("reference/program*.md"),
+             PAGE.with_name("byzantine_search.md"), PAGE.with_name("adversary.md"), PAGE.with_name("maelstrom.md"),
+             *docs.glob("protocols/*.md"))
     text = "".join(page.read_text(encoding="utf-8") for page in pages)
     code = re.findall(r"`[^`]*`", text.replace("\n", " "))
     known = set(span.strip("`") for span in code) | set(re.findall(r"\w+", " ".join(code)))

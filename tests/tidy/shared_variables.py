@@ -39,6 +39,8 @@ KNOWN = {
         ("sim/real/ed25519.cpp", "public_keys"), ("sim/hosted/programs/sockets/readiness.cpp", "events")],
     "only takes a copy of a result out of a run, for as long as its owner on the stack exists": [
         ("sim/check/judging/judged_history.cpp", "current_keeper")],
+    "only takes a copy of the keys' declarations out of the reader, whose released functions have no place for it": [
+        ("sim/scenario/key.hpp", "recording"), ("sim/scenario/key_catalog.cpp", "recording")],
     "chooses the runs of a worker that get a further test, which changes no digest": [
         ("sim/hosted/changing_checks.cpp", name) for name in ("changes_seen_by_worker", "runs_of_worker")],
     "has no data members": [("sim/world/simulated.hpp", "stateless")],

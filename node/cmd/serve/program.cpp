@@ -14,6 +14,7 @@
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/utc_text.hpp"
 #include "sim/real/keys.hpp"
+#include "sim/scenario/document.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/world/registry.hpp"
 #include "support/command_line/word.hpp"
@@ -190,6 +191,18 @@ std::shared_ptr<const sim::SigningKeys> read_keys(const Flags& flags,
   return std::make_shared<const sim::SigningKeys>(std::move(keys));
 }
 
+void warn_of_ignored_keys(const sim::Scenario& scenario, net::Log& log) {
+  const sim::Json written = sim::Json::parse(scenario.resolved);
+  std::string ignored;
+  for (const char* key : {"network", "disk", "processors", "workload", "faults", "down", "twins",
+                          "rounds", "adversary", "edits", "expect"}) {
+    if (written.contains(key)) ignored.append(ignored.empty() ? "" : ", ").append(key);
+  }
+  if (ignored.empty()) return;
+  log.warning("a node that you start yourself ignores these keys of the scenario: " + ignored +
+              "; they apply to 'lockstep run'");
+}
+
 int serve(const Flags& flags) {
   Console& console = Console::take_over();
   sim::Scenario scenario =
@@ -217,6 +230,7 @@ int serve(const Flags& flags) {
   if (settings.listen.host.empty()) settings.listen = members[flags.id - 1];
   settings.journal_setup = real::setup_for(scenario, settings.node);
   StderrLog log(net::Level::info);
+  warn_of_ignored_keys(scenario, log);
   for (const std::string& name : flags.empty)
     log.warning(name + " is empty, and therefore has no effect; give it a value, or omit it");
   ClientOptions clients = flags.clients;

@@ -2,12 +2,43 @@
 
 #include <algorithm>
 
+#include "sim/scenario/fault_traits.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/server_faults.hpp"
 #include "sim/scenario/suggest.hpp"
+#include "sim/world/faults/server_specs.hpp"
 
 namespace lockstep::sim::programs {
+
+void refuse_unsupported(Reader& top, const Scenario& scenario) {
+  const auto refuse = [](const Value& place, const std::string& why) {
+    place.fail_at_key("does not apply to servers, " + why +
+                      "; leave it out, and use 'run' or 'fuzz'");
+  };
+  const std::pair<const char*, const char*> keys[] = {
+      {"until", "whose run ends after the final reads"},
+      {"processors", "whose computing takes no simulated time"},
+      {"explore", "whose state cannot be copied"},
+      {"schedule", "whose steps cannot be chosen"},
+      {"edits", "whose packets and timers cannot be edited"}};
+  for (const auto& [key, why] : keys) {
+    if (const auto value = top.take(key)) refuse(*value, why);
+  }
+  if (!scenario.network.checksum)
+    refuse(top.object("network").need("checksum"), "whose TCP and UDP have checksums");
+  const auto faults = top.take("faults");
+  for (const Value& fault : faults ? faults->items() : std::vector<Value>()) {
+    for (const FaultTraits& kind : fault_table()) {
+      const char* const why =
+          kind.family == FaultTraits::Family::byzantine ? "whose messages are opaque"
+          : kind.family == FaultTraits::Family::damage  ? "whose disks hold files, not records"
+                                                        : nullptr;
+      if (why == nullptr || find_server_spec(kind.key) != nullptr) continue;
+      if (const auto value = fault.object().take(std::string(kind.key))) refuse(*value, why);
+    }
+  }
+}
 
 void check_server_faults(const Value& top, const Scenario& scenario, const Settings& settings) {
   std::vector<std::string> tasks;

@@ -12,11 +12,9 @@
 #include "sim/hosted/programs/network/hosts.hpp"
 #include "sim/hosted/programs/placeholders.hpp"
 #include "sim/scenario/extends.hpp"
-#include "sim/scenario/fault_traits.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/program_files.hpp"
-#include "sim/scenario/reader.hpp"
 #include "sim/world/fabric/fabric.hpp"
-#include "sim/world/faults/server_specs.hpp"
 
 namespace lockstep::sim::programs {
 namespace {
@@ -59,7 +57,13 @@ FileSpec read_file_spec(const std::string& name, const Value& value) {
     file.source = read_plain_text(value);
   } else {
     Reader reader = value.object();
-    const auto copy = reader.take("copy"), model = reader.take("template");
+    key::has_free_name(reader, "NAME");
+    const auto copy = key::take(reader, "copy", "path",
+                                "A [file or folder](reference/programs.md#files) beside the "
+                                "scenario, which is copied unchanged.");
+    const auto model = key::take(reader, "template", "path",
+                                 "A [file](reference/programs.md#files) beside the scenario, whose "
+                                 "placeholders are expanded.");
     reader.finish();
     if (copy.has_value() == model.has_value())
       reader.fail("needs the path of a file; write either 'copy' or 'template'");
@@ -94,8 +98,9 @@ std::vector<Break> read_breaks(const std::optional<Value>& value) {
   std::vector<Break> breaks;
   for (const Value& item : value ? value->items() : std::vector<Value>()) {
     Reader reader = item.object();
-    const Break one{Instant() + reader.need("from").positive_duration(),
-                    Instant() + reader.need("until").positive_duration()};
+    const Break one{
+        Instant() + key::get(reader, "from", key::positive_duration, "Start of the break."),
+        Instant() + key::get(reader, "until", key::positive_duration, "End of the break.")};
     reader.finish();
     if (one.until <= one.from || (!breaks.empty() && one.from < breaks.back().until))
       item.fail(
@@ -108,13 +113,18 @@ std::vector<Break> read_breaks(const std::optional<Value>& value) {
 void read_phases(Reader& config, Settings& settings) {
   const bool needs_start_up =
       config.has("once") || (settings.client && reads_first_contents(*settings.client));
-  settings.has_start_up =
-      config.choice("times_from", {"start", "ready"}, needs_start_up ? 1 : 0) == 1;
+  settings.has_start_up = needs_start_up;
+  key::read(config, "times_from", key::choice("start", "ready"), settings.has_start_up,
+            {"The origin of the scenario's times.",
+             "see [phases](reference/programs.md#phases-of-a-run)"});
   if (needs_start_up && !settings.has_start_up)
     config.fail(
         "times_from",
         "'once' and 'first_contents' need a phase of start-up; write \"ready\", or leave this out");
-  settings.breaks = read_breaks(config.take("breaks"));
+  settings.breaks =
+      read_breaks(key::take(config, "breaks", "list",
+                            "Pauses that divide a run into [rounds](reference/programs.md#rounds), "
+                            "as in `[{ \"from\": \"5 s\", \"until\": \"12 s\" }]`."));
   for (const Break& one : settings.breaks) {
     if (one.until - one.from <= settings.settle)
       config.fail("breaks", "a break must be longer than 'settle', which is " +
@@ -169,16 +179,30 @@ std::vector<std::string> read_log_patterns(const std::optional<Value>& value) {
 
 Program read_optional_program(Reader& reader) {
   Program program;
-  const auto command = reader.take("command"), commands = reader.take("commands");
+  const auto command =
+      key::take(reader, "command", "command",
+                "The [program and its arguments](reference/programs.md#commands).");
+  const auto commands =
+      key::take(reader, "commands", "list of commands",
+                "Commands that start, are killed and restart together, in place of `command`.");
   if (command && commands) commands->fail_at_key("'command' is set too; keep one of the two");
   if (command) program.commands.push_back(read_command_line(*command));
   for (const Value& item : one_or_many(commands))
     program.commands.push_back(read_command_line(item));
-  for (const Value& item : one_or_many(reader.take("prepare")))
+  for (const Value& item : one_or_many(
+           key::take(reader, "prepare", "list of commands",
+                     "Commands that run one after the other in a new folder, before the server "
+                     "starts. Their writes are durable. Example: `[\"initdb -D data\"]`.")))
     program.prepare.push_back(read_command_line(item));
-  for (const auto& [name, value] : reader.object("files").value().members())
+  const Reader files = key::object(
+      reader, "files",
+      "The [files](reference/programs.md#files) that the program's folder starts with.");
+  for (const auto& [name, value] : files.value().members())
     program.files.push_back(read_file_spec(name, value));
-  for (const auto& [name, value] : reader.object("env").value().members()) {
+  const Reader env = key::object(reader, "env",
+                                 "Environment variables, such as `{ \"RUST_LOG\": \"info\" }`. "
+                                 "Programs inherit none from your shell.");
+  for (const auto& [name, value] : env.value().members()) {
     if (name.empty() || name.find_first_of(std::string_view("=\0", 2)) != std::string::npos)
       value.fail_at_key("cannot name a variable; write a name without '='");
     program.environment.emplace_back(name, read_plain_text(value));
@@ -190,6 +214,7 @@ Program read_optional_program(Reader& reader) {
 Upgrade read_upgrade(const Value& value, const NodeSettings& node) {
   Reader reader = value.object();
   for (const char* key : {"files", "prepare"}) {
+    key::withdraw(reader, key);
     if (reader.has(key))
       reader.fail(key, "an upgrade keeps the node's folder; set this key in 'config' itself");
   }
@@ -197,9 +222,38 @@ Upgrade read_upgrade(const Value& value, const NodeSettings& node) {
   Upgrade upgrade{node.program, node.packages};
   if (!changes.commands.empty()) upgrade.program.commands = changes.commands;
   for (const auto& variable : changes.environment) upgrade.program.environment.push_back(variable);
-  if (const auto packages = reader.take("packages")) upgrade.packages = read_packages(packages);
+  if (const auto packages =
+          key::take(reader, "packages", "list of names", "The packages of the new version."))
+    upgrade.packages = read_packages(packages);
   reader.finish();
   return upgrade;
+}
+
+void read_supervision(Reader& config, NodeSettings& node) {
+  key::read(config, "ready", key::string, node.ready,
+            {"A part of the log line that announces readiness. The server must flush it.",
+             "ready when the first port is open"});
+  node.fail_on_log = read_log_patterns(
+      key::take(config, "fail_on_log", "list of patterns",
+                "The [log lines that are failures](reference/programs.md#failures-in-the-log)."));
+  node.allow_in_log =
+      read_log_patterns(key::take(config, "allow_in_log", "list of patterns",
+                                  "Exceptions to the log lines that are failures."));
+  key::read(config, "on_exit", key::choice("judge", "restart", "stay_down"), node.on_exit,
+            "What happens when [a server exits](reference/programs.md#servers-that-exit).");
+  key::read(config, "start_timeout", key::positive_duration, node.start_timeout,
+            "Simulated time in which the server must become ready.");
+  key::read(config, "cpu_limit", key::positive_duration, node.cpu_limit,
+            "Processor time after which a thread that never waits counts as stuck.");
+  key::read(config, "preempt", key::ratio, node.preemption,
+            "Probability that a thread is held back at a system call.");
+  key::read(config, "root", key::boolean, node.root,
+            "If Lockstep runs as root, programs see an ordinary user unless this is set.");
+  key::read(config, "strict_names", key::boolean, node.strict_names,
+            "A change of a name [is durable](reference/program_model.md#power-failures) only after "
+            "a sync of its folder.");
+  key::read(config, "patch_go", key::boolean, node.patches_go,
+            "Speeds up a Go program by [changing its code in memory](reference/program_model.md).");
 }
 
 // Reads all keys, and keeps those that are the same for all nodes in `settings`.
@@ -207,38 +261,57 @@ NodeSettings read_node_settings(Reader& config, std::uint32_t number, std::uint3
                                 Settings& settings) {
   NodeSettings node;
   node.program = read_optional_program(config);
-  node.ports = read_ports(config.take("ports"), number);
-  node.host_names = read_host_names(config.take("host_names"), number);
-  for (const Value& item : one_or_many(config.take("once"))) {
+  node.ports = read_ports(
+      key::take(config, "ports", "port, list or object",
+                "A port, or ports by name: `{ \"client\": 2379, \"peer\": 2380 }`. Clients use the "
+                "first one. A port may be a text such as `\"700{number}\"`."),
+      number);
+  node.host_names = read_host_names(
+      key::take(config, "host_names", "name or list of names",
+                "Further host names of the node, as in a Compose file: `\"node{number}\"`. The "
+                "verdict names each host that a program did not find."),
+      number);
+  for (const Value& item : one_or_many(
+           key::take(config, "once", "list of commands",
+                     "Commands that run on n1, one after the other, when all servers are ready for "
+                     "the first time. Use them to form a cluster or to create a table."))) {
     if (number == 1) node.program.once.push_back(read_command_line(item));
   }
-  node.packages = read_packages(config.take("packages"));
-  for (const auto& [name, line] : config.object("tasks").value().members())
+  node.packages =
+      read_packages(key::take(config, "packages", "list of names",
+                              "[Unpacked packages](reference/programs.md#commands) in which "
+                              "programs are looked up. Example: `[\"redis-server\"]`."));
+  const Reader tasks =
+      key::object(config, "tasks",
+                  "Commands by name, for the fault `run`: `{ \"defrag\": \"etcdctl defrag\" }`.");
+  for (const auto& [name, line] : tasks.value().members())
     node.program.tasks[name] = read_command_line(line);
-  for (const Value& item : one_or_many(config.take("upgrade")))
+  for (const Value& item : one_or_many(key::take(
+           config, "upgrade", "object or list",
+           "What the fault `upgrade` [changes](reference/programs.md#upgrades-and-tasks): any of "
+           "`command`, `commands`, `packages` and `env`.")))
     node.upgrades.push_back(read_upgrade(item, node));
-  node.ready = config.string("ready", "");
-  node.fail_on_log = read_log_patterns(config.take("fail_on_log"));
-  node.allow_in_log = read_log_patterns(config.take("allow_in_log"));
-  node.on_exit = static_cast<NodeSettings::OnExit>(
-      config.choice("on_exit", {"judge", "restart", "stay_down"}, 0));
-  node.start_timeout = config.positive_duration("start_timeout", node.start_timeout);
-  node.cpu_limit = config.positive_duration("cpu_limit", node.cpu_limit);
-  node.preemption = config.ratio("preempt", {});
-  node.root = config.boolean("root", false);
-  node.strict_names = config.boolean("strict_names", false);
-  node.patches_go = config.boolean("patch_go", true);
+  read_supervision(config, node);
 
-  if (const auto client = config.take("client"); client && !settings.client) {
+  if (const auto client =
+          key::take(config, "client", "object",
+                    "The [client](reference/program_clients.md) that carries out the `workload`.");
+      client && !settings.client) {
     Reader reader = client->object();
     settings.client = read_client_settings(reader, nodes);
   }
-  settings.settle = config.duration("settle", settings.settle);
-  settings.recovery_timeout =
-      config.positive_duration("recovery_timeout", settings.recovery_timeout);
+  key::read(config, "settle", key::duration, settings.settle,
+            "Time between the end of the faults and the [final "
+            "reads](reference/programs.md#phases-of-a-run).");
+  key::read(config, "recovery_timeout", key::positive_duration, settings.recovery_timeout,
+            "Time in which the final reads must succeed, and in which the nodes should [come to "
+            "agree](reference/program_clients.md#final-reads).");
   read_phases(config, settings);
   settings.files_from.clear();
-  for (const Value& folder : one_or_many(config.take("files_from")))
+  for (const Value& folder : one_or_many(
+           key::take(config, "files_from", "list of paths",
+                     "Further folders that count as \"beside the scenario\". They may be relative "
+                     "to the scenario. `extends`, `fuzz` and `shrink` set this key.")))
     settings.files_from.push_back(folder.string());
   config.finish();
   return node;
@@ -312,34 +385,6 @@ void check_program(const Value& value, const Scenario& scenario, const Settings&
   }
 }
 
-void refuse_unsupported(Reader& top, const Scenario& scenario) {
-  const auto refuse = [](const Value& place, const std::string& why) {
-    place.fail_at_key("does not apply to servers, " + why +
-                      "; leave it out, and use 'run' or 'fuzz'");
-  };
-  const std::pair<const char*, const char*> keys[] = {
-      {"until", "whose run ends after the final reads"},
-      {"processors", "whose computing takes no simulated time"},
-      {"explore", "whose state cannot be copied"},
-      {"schedule", "whose steps cannot be chosen"},
-      {"edits", "whose packets and timers cannot be edited"}};
-  for (const auto& [key, why] : keys) {
-    if (const auto value = top.take(key)) refuse(*value, why);
-  }
-  if (!scenario.network.checksum)
-    refuse(top.object("network").need("checksum"), "whose TCP and UDP have checksums");
-  for (const Value& fault : one_or_many(top.take("faults"))) {
-    for (const FaultTraits& kind : fault_table()) {
-      const char* const why =
-          kind.family == FaultTraits::Family::byzantine ? "whose messages are opaque"
-          : kind.family == FaultTraits::Family::damage  ? "whose disks hold files, not records"
-                                                        : nullptr;
-      if (why == nullptr || find_server_spec(kind.key) != nullptr) continue;
-      if (const auto value = fault.object().take(std::string(kind.key))) refuse(*value, why);
-    }
-  }
-}
-
 }  // namespace
 
 Hosts hosts_of(const Scenario& scenario, const Settings& settings) {
@@ -375,6 +420,7 @@ std::vector<std::string> node_keys() {
 }
 
 Program read_program(Reader& reader, std::uint32_t /*nodes*/) {
+  key::declare(reader, "prepare", "list of commands", "Must be empty, because only nodes prepare.");
   Program program = read_optional_program(reader);
   if (program.commands.empty()) reader.fail("there is nothing to run; add 'command'");
   if (!program.prepare.empty()) reader.fail("prepare", "applies only to nodes; leave it out");

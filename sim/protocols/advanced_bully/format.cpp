@@ -6,6 +6,7 @@
 #include "sim/base/member_name.hpp"
 #include "sim/protocols/advanced_bully/hospital.hpp"
 #include "sim/protocols/election_figures.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/world/faults/described.hpp"
 #include "sim/world/rosters.hpp"
 
@@ -14,18 +15,13 @@ namespace {
 
 using advanced_bully::Config;
 
-quorum::Mode read_mode(Reader& config, quorum::Mode usual) {
-  const std::size_t choice = config.choice("quorum", {"none", "majority", "byzantine", "degraded"},
-                                           static_cast<std::size_t>(usual));
-  constexpr quorum::Mode modes[] = {quorum::Mode::none, quorum::Mode::majority,
-                                    quorum::Mode::byzantine, quorum::Mode::degraded};
-  return modes[choice];
-}
-
 // Tenths: 1 .. 20 for a weight of 0.1 to 2.0.
 std::vector<quorum::Weight> read_weights(Reader& config) {
   std::vector<quorum::Weight> weights;
-  if (const auto list = config.take("weights")) {
+  if (const auto list = key::take(
+          config, "weights", "list of numbers",
+          {"Vote weights of n1, n2 and so on, in tenths, from 1 to 20. Example: `[10, 20, 5, 10]`.",
+           "equal weights"})) {
     for (const Value& item : list->items())
       weights.push_back(quorum::Weight(static_cast<std::uint8_t>(item.integer(1, 20))));
   }
@@ -33,32 +29,61 @@ std::vector<quorum::Weight> read_weights(Reader& config) {
 }
 
 Config read(Reader& reader, std::uint32_t nodes) {
-  const bool lan = reader.choice("profile", {"wan", "lan"}, 0) == 1;
+  bool lan = false;
+  key::read(reader, "profile", key::choice("wan", "lan"), lan,
+            "Selects the default timings. `lan` is ten times faster.");
   Config config = lan ? advanced_bully::lan() : Config{};
-  config.mode = read_mode(reader, config.mode);
-  config.f = static_cast<std::uint32_t>(reader.integer("f", (nodes - 1) / 3, 0, nodes));
+  key::read(reader, "quorum", key::choice("none", "majority", "byzantine", "degraded"), config.mode,
+            "[Quorum needed to elect](reference/configuration.md#electionquorum). The resource "
+            "checks tokens with all four.");
+  config.f = (nodes - 1) / 3;
+  key::read(
+      reader, "f", key::Integer{0, nodes, "`nodes`"}, config.f,
+      {"Number of Byzantine nodes to tolerate. Applies only to `byzantine`.", "(nodes - 1) / 3"});
   config.weights = read_weights(reader);
-  config.adapts_weights = reader.boolean("adapts_weights", config.adapts_weights);
-  config.heartbeat = reader.positive_duration("heartbeat", config.heartbeat);
-  config.election_timeout = reader.positive_duration("election_timeout", config.election_timeout);
-  config.answer_timeout = reader.positive_duration("answer_timeout", config.answer_timeout);
-  config.coordinator_timeout =
-      reader.positive_duration("coordinator_timeout", config.coordinator_timeout);
-  const auto chosen = [&](const char* key) {
-    const auto value = reader.take(key);
-    return value ? std::optional(value->positive_duration()) : std::nullopt;
-  };
-  const auto length = chosen("lease");
-  choose_lease(config, length, chosen("renew_every"));
-  config.older_lease = reader.duration("older_lease", {});
-  config.lease.drift = reader.ratio("drift", config.lease.drift);
-  config.hysteresis =
-      1000 * static_cast<std::int64_t>(reader.integer("hysteresis", 100, 0, 1'000'000));
-  config.min_office = reader.duration("min_office", config.min_office);
-  config.cool_down = reader.duration("cool_down", config.cool_down);
-  config.predicts = reader.boolean("predicts", config.predicts);
-  config.score.weights.id = static_cast<std::uint32_t>(
-      reader.integer("id_weight", config.score.weights.id, 0, bully::largest_score_weight));
+  key::read(
+      reader, "adapts_weights", key::boolean, config.adapts_weights,
+      key::not_in_lockstepd("Leaders adjust the weights for later elections according to how "
+                            "members respond. A certificate must then be a quorum under both the "
+                            "adjusted weights and `weights`. Applies only to `byzantine`."));
+  key::read(reader, "heartbeat", key::positive_duration, config.heartbeat,
+            "Interval between the leader's heartbeats.");
+  key::read(reader, "election_timeout", key::positive_duration, config.election_timeout,
+            "Time without a heartbeat after which the elected leader is considered dead. Must be "
+            "at least three heartbeats.");
+  key::read(reader, "answer_timeout", key::positive_duration, config.answer_timeout,
+            "Time to wait for votes; must be longer than the longest round trip.");
+  key::read(reader, "coordinator_timeout", key::positive_duration, config.coordinator_timeout,
+            "Time to wait for the winner. Must exceed `answer_timeout`.");
+  Duration length = config.lease.length, renewal = config.lease.renew_every;
+  const auto has_length =
+      key::read(reader, "lease", key::positive_duration, length,
+                "Time for which a leader may act without hearing from a quorum; the same on every "
+                "member. The default grows to three times `renew_every`.");
+  const auto has_renewal =
+      key::read(reader, "renew_every", key::positive_duration, renewal,
+                "Interval between lease renewals. The default grows to `heartbeat`.");
+  choose_lease(config, has_length ? std::optional(length) : std::nullopt,
+               has_renewal ? std::optional(renewal) : std::nullopt);
+  key::read(reader, "older_lease", key::duration, config.older_lease,
+            "Simulates an upgrade in progress: members wait for a lease of this length to expire, "
+            "and store neither hospital metrics nor intents.");
+  key::read(reader, "drift", key::ratio, config.lease.drift,
+            "Safety margin of the lease for clock drift.");
+  std::int64_t points = config.hysteresis / 1000;
+  key::read(reader, "hysteresis", key::Integer{0, 1'000'000}, points,
+            "Points by which a member's score must exceed the leader's for it to take over.");
+  config.hysteresis = 1000 * points;
+  key::read(
+      reader, "min_office", key::duration, config.min_office,
+      "Minimum time as leader before leadership is transferred to a member with a higher score.");
+  key::read(reader, "cool_down", key::duration, config.cool_down,
+            "Time for which a member that resigned or failed is passed over in elections.");
+  key::read(reader, "predicts", key::boolean, config.predicts,
+            "Predict failures: ask a leader that is likely to fail to transfer leadership.");
+  key::read(reader, "id_weight", key::Integer{0, bully::largest_score_weight},
+            config.score.weights.id,
+            "Score points per unit of a member's ID; must be the same on every member.");
   (void)read_roster_settings(reader, nodes);
   reader.finish();
   if (const std::string why = refusal(config, nodes); !why.empty()) reader.fail(why);
@@ -67,7 +92,8 @@ Config read(Reader& reader, std::uint32_t nodes) {
 
 std::map<NodeId, bully::Hospital> read_hospitals(Reader& setup, std::uint32_t nodes) {
   std::map<NodeId, bully::Hospital> hospitals;
-  Reader rooms = setup.object("hospital");
+  Reader rooms = key::object(setup, "hospital",
+                             "For each node, its initial hospital metrics. Omitted values are 0.");
   for (NodeId node(1); node <= NodeId(nodes); ++node) {
     if (const auto room = rooms.take(member_name(node))) hospitals[node] = read_hospital(*room);
   }

@@ -1,6 +1,7 @@
 #include "sim/protocols/bully/format.hpp"
 
 #include "sim/protocols/bully/writing_bully.hpp"
+#include "sim/protocols/bully_keys.hpp"
 #include "sim/protocols/election_figures.hpp"
 #include "sim/world/faults/described.hpp"
 
@@ -8,12 +9,7 @@ namespace lockstep::sim {
 
 bully::Config read_bully_config(Reader& config) {
   bully::Config bully;
-  bully.heartbeat = config.positive_duration("heartbeat", bully.heartbeat);
-  bully.heartbeat_timeout = config.positive_duration("heartbeat_timeout", bully.heartbeat_timeout);
-  bully.answer_timeout = config.positive_duration("answer_timeout", bully.answer_timeout);
-  bully.coordinator_timeout =
-      config.positive_duration("coordinator_timeout", bully.coordinator_timeout);
-  bully.start_with_highest = config.boolean("start_with_highest", bully.start_with_highest);
+  read_bully_keys(config, bully);
   if (bully.heartbeat >= bully.heartbeat_timeout) {
     config.fail(config.has("heartbeat_timeout") ? "heartbeat_timeout" : "heartbeat",
                 "the heartbeat, " + to_text(bully.heartbeat) +

@@ -3,6 +3,7 @@
 
 #include "core/fast_bft/replica.hpp"
 #include "sim/hosted/author/lockstep.hpp"
+#include "sim/scenario/key.hpp"
 
 namespace lockstep::fast_bft {
 inline namespace built_in {
@@ -65,6 +66,15 @@ Protocol<Replica> define_protocol() {
   return protocol;
 }
 
+void describe_config(sim::Reader& config, std::uint32_t) {
+  namespace key = sim::key;
+  const Config usual;
+  key::describe(config, "selection", key::enumerators<Selection>(), usual.selection,
+                "How a new leader selects the value to propose.");
+  key::describe(config, "view_duration", key::positive_duration, usual.view_duration,
+                "Time after which the view changes. From 1 ms to 1 h.");
+}
+
 }  // namespace
 }  // namespace built_in
 }  // namespace lockstep::fast_bft
@@ -75,6 +85,7 @@ inline namespace built_in {
 Protocol fast_bft_protocol() {
   Protocol protocol = author::protocol_of(fast_bft::define_protocol().definition());
   add_rules(protocol.format, fast_bft::rule_table());
+  protocol.format.read_config = fast_bft::describe_config;
   return protocol;
 }
 

@@ -11,6 +11,7 @@
 #include "sim/protocols/flood/tally.hpp"
 #include "sim/protocols/flood/workload.hpp"
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/scenario/topology/reading.hpp"
 #include "sim/world/faults/described.hpp"
@@ -20,7 +21,7 @@ namespace lockstep::sim {
 namespace {
 
 // In the order of flood::Strategy.
-std::vector<std::string> strategy_names() { return {"flood", "ring", "walkers"}; }
+constexpr auto strategies = key::choice("flood", "ring", "walkers");
 
 constexpr std::uint64_t most_shared = std::uint64_t{64} << 20;  // bytes of one file in a simulation
 
@@ -34,22 +35,29 @@ NodeId read_peer(const Value& value, std::uint32_t nodes) {
 
 Mischief read_mischief(Reader& rogue) {
   Mischief mischief;
-  mischief.false_hits = rogue.boolean("false_hits", false);
-  mischief.bad_chunks = rogue.boolean("bad_chunks", false);
-  mischief.ignores_ttl = rogue.boolean("ignores_ttl", false);
-  mischief.storm = static_cast<std::uint32_t>(rogue.integer("storm", 0, 0, 10'000));
-  mischief.free_rides = rogue.boolean("free_rides", false);
+  key::read(rogue, "false_hits", key::boolean, mischief.false_hits,
+            "The peer claims to have every file.");
+  key::read(rogue, "bad_chunks", key::boolean, mischief.bad_chunks, "The peer sends wrong bytes.");
+  key::read(rogue, "ignores_ttl", key::boolean, mischief.ignores_ttl,
+            "The peer forwards queries as far as possible.");
+  key::read(rogue, "storm", key::Integer{0, 10'000}, mischief.storm,
+            "Number of queries with fresh ids that the peer sends at every health check.");
+  key::read(rogue, "free_rides", key::boolean, mischief.free_rides,
+            "The peer searches, fetches and forwards, but answers no query with its own files.");
   return mischief;
 }
 
 FloodSettings read_settings(Reader& config, std::uint32_t nodes) {
   FloodSettings settings;
-  settings.topology = read_topology(config.object("topology"), nodes);
+  settings.topology = read_topology(
+      key::object(config, "topology", {"The links between peers.", "complete graph"}), nodes);
   read_flood_keys(config, settings.machine);
-  if (const auto rogues = config.take("rogues")) {
+  if (const auto rogues =
+          key::take(config, "rogues", "list",
+                    {"Malicious peers.", nullptr, "[{\"node\": \"n3\", \"false_hits\": true}]"})) {
     for (const Value& item : rogues->items()) {
       Reader rogue = item.object();
-      const NodeId node = read_peer(rogue.need("node"), nodes);
+      const NodeId node = read_peer(key::need(rogue, "node", "node", "The peer."), nodes);
       settings.rogues.emplace_back(node, read_mischief(rogue));
       rogue.finish();
     }
@@ -67,10 +75,12 @@ std::string read_title(Reader& reader, const std::string& key) {
 
 FloodFile read_file(Reader file, std::uint32_t nodes) {
   FloodFile read;
+  key::declare(file, "name", "string", {"Name of the file.", key::required});
   read.title = read_title(file, "name");
-  read.size = file.size("size", 1024);
+  read.size = 1024;
+  key::read(file, "size", key::size, read.size, "Size of the file, up to 64 MiB.");
   if (read.size > most_shared) file.fail("size", "at most 64 MiB in a simulation");
-  const Value on = file.need("on");
+  const Value on = key::need(file, "on", "list of nodes", "The peers that have the file.");
   for (const Value& node : on.items()) read.on.push_back(read_peer(node, nodes));
   file.finish();
   return read;
@@ -78,21 +88,34 @@ FloodFile read_file(Reader file, std::uint32_t nodes) {
 
 flood::Request read_search(Reader& order) {
   flood::Search search;
+  key::declare(order, "search", "string", "Text to search for, of 1 to 128 bytes.");
   search.text = order.need("search").string();
   if (search.text.empty() || search.text.size() > flood::longest_text)
     order.fail("search", "a query must be 1 to 128 bytes long");
-  search.by = static_cast<flood::By>(order.choice("by", {"name", "words"}, 0));
-  search.strategy = static_cast<flood::Strategy>(order.choice("strategy", strategy_names(), 0));
-  search.ttl = static_cast<std::uint8_t>(order.integer("ttl", 0, 1, 255));
-  search.permille = static_cast<std::uint16_t>(order.integer("permille", 1000, 1, 1000));
-  search.everywhere = order.boolean("everywhere", false);
+  key::read(order, "by", key::choice("name", "words"), search.by, "Match by `name` or by `words`.");
+  key::read(order, "strategy", strategies, search.strategy,
+            "`flood`, `ring` (expanding ring) or `walkers` (random walks).");
+  key::read(order, "ttl", key::Integer{1, 255}, search.ttl,
+            {"Hop limit of the flood or of the last ring (at most `max_ttl`), or steps of each "
+             "walker (at most `max_steps`).",
+             "`config.ttl`, or `config.max_steps` for walkers"});
+  key::read(order, "permille", key::Integer{1, 1000}, search.permille,
+            "Probability, in thousandths, that a peer forwards the query to a given neighbour.");
+  key::read(
+      order, "everywhere", key::boolean, search.everywhere,
+      "Ask other peers even if there is a local match, and wait for all hits before answering.");
   return search;
 }
 
 FloodOrder read_order(Reader order, std::uint32_t nodes) {
   FloodOrder read;
-  read.at = Instant() + order.duration("at", Duration(0));
-  read.node = read_peer(order.need("node"), nodes);
+  Duration at;
+  key::read(order, "at", key::duration, at, "Time of the request.");
+  read.at = Instant() + at;
+  read.node = read_peer(key::need(order, "node", "node", "The peer."), nodes);
+  key::declare(order, "fetch", "string", "Name of a file to fetch.");
+  key::declare(order, "unshare", "string",
+               "Name of a file to stop sharing. This also cancels its fetch.");
   if (order.has("search")) {
     read.request = read_search(order);
   } else if (order.has("fetch")) {
@@ -106,10 +129,15 @@ FloodOrder read_order(Reader order, std::uint32_t nodes) {
 
 FloodSetup read_setup(Reader& setup, std::uint32_t nodes) {
   FloodSetup read;
-  if (const auto files = setup.take("files")) {
+  if (const auto files = key::take(setup, "files", "list",
+                                   {"Files with random content that peers have at the start.",
+                                    nullptr, "[{\"name\": \"a\", \"on\": [\"n1\"]}]"})) {
     for (const Value& file : files->items()) read.files.push_back(read_file(file.object(), nodes));
   }
-  if (const auto orders = setup.take("orders")) {
+  if (const auto orders =
+          key::take(setup, "orders", "list",
+                    {"Scripted requests. Each has one of `search`, `fetch` and `unshare`.", nullptr,
+                     "[{\"node\": \"n3\", \"search\": \"a\"}]"})) {
     for (const Value& order : orders->items())
       read.orders.push_back(read_order(order.object(), nodes));
   }
@@ -217,7 +245,7 @@ ProtocolFormat flood_format() {
                   {"chunk_bytes_wasted", bytes,
                    "Total size of the requested chunks that arrived and were not written"}}};
   add_missing(all.figures, FloodTally::metrics());
-  all.search_strategies = strategy_names();
+  all.search_strategies = {strategies.words.begin(), strategies.words.end()};
   add_rules(all, flood_rule_table());
   return all;
 }

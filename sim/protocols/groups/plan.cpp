@@ -10,6 +10,7 @@
 #include "core/groups/system_group.hpp"
 #include "core/kv/actions.hpp"
 #include "sim/protocols/raft/format.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_parts.hpp"
 
 namespace lockstep::sim::sharded {
@@ -18,11 +19,15 @@ namespace {
 constexpr std::uint64_t most_groups = 4096, most_teams = 4096;
 
 raft::Config read_raft(Reader& config) {
-  Reader raft = config.object("raft");
-  for (const char* key : {"members", "named", "consent_every", "reads", "lease_margin_percent",
-                          "sessions", "session_idle", "max_answer_bytes"}) {
-    if (raft.has(key))
-      raft.need(key).fail_at_key(
+  Reader raft =
+      key::object(config, "raft",
+                  "[Raft's](protocols/raft.md) timings, protections and limits, for every group. "
+                  "The keys for membership, reads and sessions are not accepted.");
+  for (const char* name : {"members", "named", "consent_every", "reads", "lease_margin_percent",
+                           "sessions", "session_idle", "max_answer_bytes"}) {
+    key::withdraw(raft, name);
+    if (raft.has(name))
+      raft.need(name).fail_at_key(
           "only the protocols raft and store support this key; leave it out");
   }
   return read_raft_config(raft).raft;
@@ -44,14 +49,22 @@ std::vector<NodeId> read_members(const Value& list, std::uint32_t nodes, std::ui
 
 void read_groups(Reader& config, std::uint32_t nodes, std::uint32_t servers,
                  groups::ShardMap& map) {
-  const std::uint64_t replicas = config.integer("replicas", std::min(3U, servers), 1, servers);
+  std::uint64_t replicas = std::min(3U, servers);
+  key::read(config, "replicas", key::Integer{1, servers, "`nodes` - `coordinators`"}, replicas,
+            {"Number of replicas of a group without `members`. Nodes are assigned round-robin.",
+             "three, or all nodes if there are fewer"});
   const auto members_in = [&](const std::optional<Value>& list) {
     return list ? read_members(*list, nodes, servers) : std::vector<NodeId>();
   };
   const auto add = [&](groups::Group group) {
     map.groups[GroupId(static_cast<std::uint32_t>(map.groups.size() + 1))] = std::move(group);
   };
-  const auto given = config.take("groups");
+  const auto given = key::take(
+      config, "groups", "number or object",
+      {"The number of groups (named `g1`, `g2` and so on), or an object of named groups. Balancing "
+       "gives no shards to a group that is not `joined`. Example: `{ \"users\": { \"members\": "
+       "[\"n4\", \"n5\", \"n6\"] }, \"spare\": { \"joined\": false } }`.",
+       "two groups"});
   if (!given || !given->json().is_object()) {
     const std::uint64_t count = given ? given->integer(1, most_groups) : 2;
     for (std::uint64_t i = 1; i <= count; ++i) add({fmt::format("g{}", i), {}});
@@ -60,14 +73,25 @@ void read_groups(Reader& config, std::uint32_t nodes, std::uint32_t servers,
       if (label == "map")
         value.fail_at_key("is the group that holds the shard map; choose another name");
       Reader group = value.object();
-      add({label, members_in(group.take("members")), group.boolean("joined", true)});
+      key::has_free_name(group, "NAME");
+      std::vector<NodeId> members = members_in(
+          key::take(group, "members", "list of nodes",
+                    {"The nodes that hold the group's replicas.", "as many as `replicas`"}));
+      bool joined = true;
+      key::read(group, "joined", key::boolean, joined,
+                "Whether balancing gives shards to the group.");
+      add({label, std::move(members), joined});
       group.finish();
     }
     const auto is_joined = [](const auto& one) { return one.second.joined; };
     if (std::none_of(map.groups.begin(), map.groups.end(), is_joined))
       given->fail("no group is joined, so none could hold a key; join one");
   }
-  map.groups[groups::map_group] = {"map", members_in(config.take("map_members")), false};
+  map.groups[groups::map_group] = {
+      "map",
+      members_in(key::take(config, "map_members", "list of nodes",
+                           {"A list of the members of the group `map`.", "as for `replicas`"})),
+      false};
   groups::deal(map, roster_of(servers).nodes(), replicas);
 }
 
@@ -81,7 +105,12 @@ GroupId read_group(const Value& value, const groups::ShardMap* map) {
 }
 
 void read_shards(Reader& config, Plan& plan) {
-  const auto given = config.take("shards");
+  const auto given =
+      key::take(config, "shards", "number or object",
+                {"The number of shards, which divide the workload's keys and are distributed over "
+                 "the joined groups. Alternatively, an object that maps each shard's first key to "
+                 "its group. Example: `{ \"\": \"events_a_m\", \"n\": \"events_n_z\" }`.",
+                 "one per group"});
   if (!given || !given->json().is_object()) {
     const std::uint64_t usual = plan.map.groups.size() - 1;
     plan.even_shards =
@@ -135,8 +164,15 @@ void place_teams(groups::ShardMap& map, std::uint32_t teams) {
 }
 
 Teams read_teams(Reader& setup) {
-  const Teams teams{static_cast<std::uint32_t>(setup.integer("teams", 0, 0, most_teams)),
-                    setup.ratio("across_teams", {})};
+  Teams teams{};
+  key::read(setup, "teams", key::Integer{0, most_teams}, teams.count,
+            "Number of teams. Each has its own `keys` people and `rooms` rooms, whose names begin "
+            "with `t1.`, `t2.` and so on. Unless `config.shards` is an object, each team's "
+            "calendars form a shard, and these shards are dealt to the joined groups in turn. "
+            "Without teams, one shard holds all calendars.");
+  key::read(setup, "across_teams", key::ratio, teams.across,
+            "Share of the meetings whose guests belong to another team, such as `\"10 %\"`. The "
+            "room always belongs to the organizer's team.");
   if (!teams.across.never() && teams.count < 2)
     setup.fail("across_teams", "needs at least two teams; set setup.teams to 2 or more");
   return teams;
@@ -153,27 +189,40 @@ std::string read_boundary(const Value& value) {
 template <class Wish>
 Wish read_replica(const Value& node, Reader& line, const groups::ShardMap* map,
                   std::uint32_t nodes) {
-  const Value group = line.need("of");
+  const Value group = key::need(line, "of", key::string,
+                                {"The group that gains or loses the replica.",
+                                 "required with `add_replica` and `remove_replica`"});
   return {group.string() == "map" ? groups::map_group : read_group(group, map),
           read_node(node, nodes)};
 }
 
 groups::Wish read_wish(Reader& line, const groups::ShardMap* map, std::uint32_t nodes) {
   std::vector<groups::Wish> said;
-  if (const auto key = line.take("move"))
-    said.emplace_back(groups::MoveShard{key->string(), read_group(line.need("to"), map)});
-  if (const auto key = line.take("split"))
+  if (const auto key = key::take(line, "move", key::string, "Moves the shard that holds this key."))
+    said.emplace_back(groups::MoveShard{
+        key->string(),
+        read_group(key::need(line, "to", key::string,
+                             {"The group to which the shard moves.", "required with `move`"}),
+                   map)});
+  if (const auto key = key::take(line, "split", "key", "Splits a shard at this key."))
     said.emplace_back(groups::SplitShard{read_boundary(*key)});
-  if (const auto key = line.take("merge"))
+  if (const auto key =
+          key::take(line, "merge", "key",
+                    "Merges the shard that begins at this key into the previous shard."))
     said.emplace_back(groups::MergeShards{read_boundary(*key)});
-  if (const auto group = line.take("join"))
+  if (const auto group = key::take(line, "join", key::string,
+                                   "This group joins and receives a share of the shards."))
     said.emplace_back(groups::JoinGroup{read_group(*group, map)});
-  if (const auto group = line.take("leave"))
+  if (const auto group =
+          key::take(line, "leave", key::string, "This group leaves and gives its shards away."))
     said.emplace_back(groups::LeaveGroup{read_group(*group, map)});
-  if (line.boolean("balance", false)) said.emplace_back(groups::Balance{});
-  if (const auto node = line.take("add_replica"))
+  bool balance = false;
+  key::read(line, "balance", key::boolean, balance, "Balances the shards across the groups.");
+  if (balance) said.emplace_back(groups::Balance{});
+  if (const auto node = key::take(line, "add_replica", key::string, "This node gets a replica."))
     said.emplace_back(read_replica<groups::AddReplica>(*node, line, map, nodes));
-  if (const auto node = line.take("remove_replica"))
+  if (const auto node =
+          key::take(line, "remove_replica", key::string, "This node loses its replica."))
     said.emplace_back(read_replica<groups::RemoveReplica>(*node, line, map, nodes));
   line.finish();
   if (said.size() != 1)
@@ -184,14 +233,26 @@ groups::Wish read_wish(Reader& line, const groups::ShardMap* map, std::uint32_t 
 
 SystemSetup read_system(const Value& value) {
   Reader system = value.object();
-  const auto duration = [&](const char* key) {
-    const auto given = system.take(key);
-    return given ? std::optional(given->duration()) : std::nullopt;
-  };
-  SystemSetup read{duration("upgrade_at"), duration("shard_at"), duration("lease_ttl"),
-                   duration("keys_expire_within")};
-  read.maintenance = system.boolean("maintenance", false);
-  read.healthy_within = duration("healthy_within");
+  SystemSetup read;
+  key::read(system, "upgrade_at", key::duration, read.upgrade_at,
+            "The cluster starts at level 4, and an operator raises it at this time to "
+            "`config.level`, or to 5 if that is lower.");
+  key::read(system, "shard_at", key::duration, read.shard_at,
+            "The cluster starts unsharded. From this time on, an operator asks to [shard "
+            "it](how-to/shard.md#shard-a-running-cluster). All keys then move to the group of the "
+            "first shard; other entries of `config.shards` are ignored.");
+  key::read(system, "lease_ttl", key::duration, read.lease_ttl,
+            "One more client puts keys under leases with this TTL and lets them expire.");
+  key::read(system, "keys_expire_within", key::duration, read.keys_expire_within,
+            "Longest time for which a key may outlive its lease, even during faults.");
+  key::read(system, "maintenance", key::boolean, read.maintenance,
+            "If `true`, an operator restarts, wipes, adds, removes or replaces the next member as "
+            "soon as the cluster [reports healthy](how-to/operate.md#check-the-redundancy). The "
+            "replica controller keeps at least three replicas of each group. Selects level 6, and "
+            "needs three or more nodes and no coordinators. The members' health reports are read "
+            "directly, not sent as messages.");
+  key::read(system, "healthy_within", key::duration, read.healthy_within,
+            "Longest time for which that operator may have to wait, even during faults.");
   if (read.healthy_within && !read.maintenance)
     system.fail("healthy_within", R"(is checked by the operator; add "maintenance": true)");
   if (read.lease_ttl && !kv::is_well_formed(kv::GrantLease{*read.lease_ttl}))
@@ -232,49 +293,85 @@ Plan read_plan(Reader& config, std::uint32_t nodes) {
   node.raft = read_raft(config);
   plan.names_level = config.has("level");
   // Level 5 changes which partitions stop writes, so a released scenario must stay at level 4.
-  node.level = static_cast<std::uint32_t>(
-      config.integer("level", raft::revisions_level, raft::revisions_level, raft::newest_level));
-  node.piece_bytes = config.size("piece_bytes", node.piece_bytes);
+  key::read(config, "level", key::Integer{raft::revisions_level, raft::newest_level}, node.level,
+            "Cluster feature level. From level 5, every write needs the `map` group. Real nodes "
+            "run a scenario of level 4 at level 7. A `setup` that uses a feature of a higher level "
+            "selects that level. Without this key and without `setup.system`, a mix with `meet` "
+            "writes the [packed entries](protocols/sharded_raft.md#packed-entries) of level 7.");
+  key::read(config, "piece_bytes", key::size, node.piece_bytes,
+            "Size of the pieces in which a shard or a snapshot is transferred. At most 4 MiB.");
   if (node.piece_bytes == 0 || node.piece_bytes > kv::page_bytes)
     config.fail("piece_bytes", "must be from 1 B to 4 MiB");
-  node.move_bytes_per_s = config.size("move_bytes_per_s", 0);
-  node.spreads_leaders = config.boolean("spread_leaders", true);
-  node.limits.sessions =
-      static_cast<std::uint32_t>(config.integer("max_sessions", node.limits.sessions, 1, 1U << 20));
-  node.limits.answer_bytes = config.size("max_answer_bytes", node.limits.answer_bytes);
-  const auto alone = static_cast<std::uint32_t>(config.integer("coordinators", 0, 0, nodes - 1));
+  key::read(config, "move_bytes_per_s", key::size, node.move_bytes_per_s,
+            {"Maximum copy rate of a move. Moves and snapshots [slow down further under client "
+             "load](reference/sharding.md#the-speed-of-moves).",
+             "unlimited"});
+  key::read(config, "spread_leaders", key::boolean, node.spreads_leaders,
+            "Each leader hands over to its group's preferred leader.");
+  key::read(config, "max_sessions", key::Integer{1, 1U << 20}, node.limits.sessions,
+            "Limit on each group's sessions, above which the oldest sessions end.");
+  key::read(config, "max_answer_bytes", key::size, node.limits.answer_bytes,
+            "Limit on the responses that each group's sessions cache, above which the oldest "
+            "sessions end.");
+  std::uint32_t alone = 0;
+  key::read(config, "coordinators", key::Integer{0, nodes - 1, "`nodes` - 1"}, alone,
+            "Number of nodes, counted from the last, that hold no replicas and only route "
+            "requests. Clients contact only these nodes, or all nodes if the number is 0.");
   for (std::uint32_t n = alone == 0 ? 1 : nodes - alone + 1; n <= nodes; ++n)
     plan.coordinators.emplace_back(n);
   read_groups(config, nodes, nodes - alone, plan.map);
   node.map_members = plan.map.groups[groups::map_group].members;
   node.nodes = roster_of(nodes - alone).nodes();
-  node.watch_bytes = config.size("watch_bytes", node.watch_bytes);
-  plan.map.split_bytes = config.size("split_bytes", 0);
+  key::read(config, "watch_bytes", key::size, node.watch_bytes,
+            "Size of the recent changes that each group keeps for watchers. Above 1 MiB, the "
+            "groups of a node share this size.");
+  key::read(config, "split_bytes", key::size, plan.map.split_bytes,
+            {"Size above which a shard is split and the shards are rebalanced.", "never"});
   read_shards(config, plan);
   config.finish();
   return plan;
 }
 
 Setup read_setup(Reader& setup, const groups::ShardMap* map, std::uint32_t nodes) {
-  Setup read{{},
-             static_cast<std::uint32_t>(setup.integer("watchers", 0, 0, 100)),
-             setup.boolean("leases", false),
-             static_cast<std::uint32_t>(setup.integer("rooms", 20, 1, 10000))};
+  Setup read;
+  key::read(setup, "watchers", key::Integer{0, 100}, read.watchers,
+            "Number of additional clients that list a key range and then watch it.");
+  key::read(setup, "leases", key::boolean, read.leases,
+            "One more client puts keys under leases and revokes the leases.");
+  read.rooms = 20;
+  key::read(setup, "rooms", key::Integer{1, 10000}, read.rooms,
+            "Number of rooms that the operation `meet` books.");
   read.teams = read_teams(setup);
-  read.backups = setup.boolean("backups", false);
-  read.limits = {static_cast<std::uint64_t>(setup.integer("store_bytes", 0, 0, 1'000'000)),
-                 static_cast<std::uint64_t>(setup.integer("token_bytes", 0, 0, 1'000'000))};
+  key::read(setup, "backups", key::boolean, read.backups,
+            "An operator takes one backup after another.");
+  std::uint64_t store_bytes = 0, token_bytes = 0;
+  key::read(setup, "store_bytes", key::Integer{0, 1'000'000}, store_bytes,
+            {"Limit of the store, under which two more clients write. It does not apply to the "
+             "workload's own writes.",
+             "no limit"});
+  key::read(setup, "token_bytes", key::Integer{0, 1'000'000}, token_bytes,
+            {"Quota of the access tokens under which two more clients write.", "no limit"});
+  read.limits = {store_bytes, token_bytes};
   std::vector<PlannedChange>& changes = read.changes;
-  if (const auto list = setup.take("changes")) {
+  if (const auto list = key::take(
+          setup, "changes", "list",
+          "[Changes of the shard map](protocols/sharded_raft_scenarios.md#change-the-shard-map), "
+          "in order of time.")) {
     for (const Value& item : list->items()) {
       Reader line = item.object();
-      const Instant at = Instant() + line.need("at").duration();
+      const Instant at = Instant() + key::get(line, "at", key::duration,
+                                              "The earliest time at which the change starts.");
       if (!changes.empty() && at < changes.back().at)
         line.fail("at", "is earlier than the previous change; list the changes in order of time");
       changes.push_back({at, read_wish(line, map, nodes)});
     }
   }
-  if (const auto system = setup.take("system")) read.system = read_system(*system);
+  if (const auto system =
+          key::take(setup, "system", "object",
+                    {"Every node also runs a replica of the [system "
+                     "group](protocols/sharded_raft_scenarios.md#the-system-group).",
+                     nullptr, "{}"}))
+    read.system = read_system(*system);
   setup.finish();
   return read;
 }

@@ -8,6 +8,7 @@
 #include "sim/protocols/hotstuff/client.hpp"
 #include "sim/protocols/hotstuff/invariants.hpp"
 #include "sim/protocols/hotstuff/metrics.hpp"
+#include "sim/scenario/key.hpp"
 
 namespace lockstep::hotstuff {
 inline namespace built_in {
@@ -177,6 +178,36 @@ sim::Outcome run_replicas(const sim::Scenario& scenario, sim::Fabric& fabric,
   return outcome;
 }
 
+void describe_config(sim::Reader& config, std::uint32_t) {
+  namespace key = sim::key;
+  const Config usual;
+  key::describe(config, "commit_rule", key::enumerators<CommitRule>(), usual.commit_rule,
+                "The rule by which a block is committed. Some of the rules are unsafe.");
+  key::describe(config, "round_timeout", key::positive_duration, usual.round_timeout,
+                "Time until a replica gives up a round, before any growth. From 1 ms to 1 h.");
+  key::describe(config, "timeout_growth", key::enumerators<TimeoutGrowth>(), usual.timeout_growth,
+                "How that time [follows a slow network](protocols/hotstuff.md#slow-networks).");
+  key::describe(config, "block_interval", key::duration, usual.block_interval,
+                "Shortest time from a leader's last vote to its proposal.");
+  key::describe(config, "retained_blocks", key::Integer{1, UINT32_MAX}, usual.retained_blocks,
+                "Number of committed blocks that a replica keeps for its peers.");
+  key::describe(config, "quorum", key::Integer{0, UINT32_MAX, "`nodes`"}, usual.quorum,
+                "Size of a certificate. 0 selects the smallest safe size.");
+  key::describe(config, "batch_size", key::Integer{1, quorum::max_batch_size}, usual.batch_size,
+                "Largest number of clients' requests in a block.");
+  key::describe(config, "digests_only", key::boolean, usual.digests_only,
+                "Whether proposals name the requests by their digests.");
+  key::describe(
+      config, "checkpoint_interval", key::Integer{1, UINT32_MAX}, usual.checkpoint_interval,
+      "Blocks between two checkpoints of the store. It must be the same on all replicas.");
+  key::describe(config, "request_bytes", key::Integer{0, max_request_bytes}, usual.request_bytes,
+                "[Declared size](reference/message_sizes.md) of each `client_request`. 0 selects "
+                "the real size. It does not change the size of a block.");
+  key::describe(
+      config, "reply_bytes", key::Integer{0, max_request_bytes}, usual.reply_bytes,
+      "[Declared size](reference/message_sizes.md) of each `executed`. 0 selects the real size.");
+}
+
 }  // namespace
 }  // namespace built_in
 }  // namespace lockstep::hotstuff
@@ -187,6 +218,7 @@ inline namespace built_in {
 Protocol hotstuff_protocol() {
   Protocol protocol = author::protocol_of(hotstuff::define_protocol().definition());
   add_rules(protocol.format, hotstuff::rule_table());
+  protocol.format.read_config = hotstuff::describe_config;
   protocol.run = hotstuff::run_replicas;
   // A timeout that doubles without a bound can delay recovery for any length of time.
   static const auto owes_with_bounded_timeout = protocol.attacks->owes;

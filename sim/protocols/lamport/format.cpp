@@ -3,6 +3,8 @@
 #include <limits>
 
 #include "core/lamport/messages.hpp"
+#include "sim/protocols/bully_keys.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/world/faults/described.hpp"
 #include "sim/world/rosters.hpp"
 
@@ -20,41 +22,41 @@ lamport::Config wan() {
   return config;
 }
 
-void read_election(Reader& config, bully::Config& election) {
-  election.heartbeat = config.positive_duration("heartbeat", election.heartbeat);
-  election.heartbeat_timeout =
-      config.positive_duration("heartbeat_timeout", election.heartbeat_timeout);
-  election.answer_timeout = config.positive_duration("answer_timeout", election.answer_timeout);
-  election.coordinator_timeout =
-      config.positive_duration("coordinator_timeout", election.coordinator_timeout);
-  election.start_with_highest = config.boolean("start_with_highest", election.start_with_highest);
-}
-
 void read_limits(Reader& config, lamport::Config& lamport) {
   constexpr std::uint64_t most = std::numeric_limits<std::uint32_t>::max();
-  const auto count = [&](const char* key, std::uint32_t fallback, std::uint64_t least) {
-    return static_cast<std::uint32_t>(config.integer(key, fallback, least, most));
-  };
-  lamport.block = count("block", lamport.block, 2);
-  lamport.max_waiting = count("max_waiting", lamport.max_waiting, 1);
-  lamport.max_entries = count("max_entries", lamport.max_entries, 1);
-  lamport.max_in_flight = count("max_in_flight", lamport.max_in_flight, 1);
-  lamport.max_bytes_in_flight = config.size("max_bytes_in_flight", lamport.max_bytes_in_flight);
+  key::read(config, "block", key::Integer{2, most}, lamport.block,
+            "Initial number of clock ticks between two durable records of the clock. The number "
+            "grows if the disk cannot keep up.");
+  key::read(config, "max_waiting", key::Integer{1, most}, lamport.max_waiting,
+            "Unacknowledged posts per node, beyond which the answer is Busy.");
+  key::read(config, "max_entries", key::Integer{1, most}, lamport.max_entries,
+            "Maximum number of entries in one message.");
+  key::read(config, "max_in_flight", key::Integer{1, most}, lamport.max_in_flight,
+            "Maximum number of entries in flight to one node.");
+  key::read(config, "max_bytes_in_flight", key::size, lamport.max_bytes_in_flight,
+            "Largest [window](protocols/message_log.md#catch-up-and-slow-links) towards one node. "
+            "An entry counts as its text plus 64 B.");
 }
 
 lamport::Config read_log_config(Reader& config, std::uint32_t nodes, bool is_co_hosted) {
   lamport::Config lamport;
-  if (config.choice("profile", {"lan", "wan"}, 0) == 1) lamport = wan();
-  if (config.choice("mode", {"replicated", "multicast"}, 0) == 1) {
-    lamport.mode = lamport::Mode::multicast;
-  } else {
-    read_election(config, lamport.election);
-  }
-  lamport.sync = config.positive_duration("sync", lamport.sync);
-  lamport.patience = config.positive_duration("patience", lamport.patience);
+  bool is_wan = false;
+  key::read(config, "profile", key::choice("lan", "wan"), is_wan,
+            "Selects the default timings. `wan` has longer ones, for nodes on several continents.");
+  if (is_wan) lamport = wan();
+  key::read(config, "mode", key::choice("replicated", "multicast"), lamport.mode,
+            "The [mode](protocols/message_log.md#modes). `multicast` elects no leader, and refuses "
+            "the five keys of the election.");
+  if (lamport.mode == lamport::Mode::replicated) read_bully_keys(config, lamport.election);
+  key::read(config, "sync", key::positive_duration, lamport.sync,
+            "Interval at which each node reports its stored messages and requests missing ones.");
+  key::read(config, "patience", key::positive_duration, lamport.patience,
+            "How long a post waits in a node for a leader.");
   read_limits(config, lamport);
-  lamport.keep_bytes = config.size("keep_bytes", 0);
-  lamport.keep_for = config.duration("keep_for", {});
+  key::read(config, "keep_bytes", key::size, lamport.keep_bytes,
+            {"Size above which the oldest messages are dropped. Requires `members`.", "no limit"});
+  key::read(config, "keep_for", key::duration, lamport.keep_for,
+            {"Age above which messages are dropped. Requires `members`.", "no limit"});
   if (read_roster_settings(config, nodes).members == 0 && !is_co_hosted &&
       (config.has("keep_bytes") || config.has("keep_for")))
     config.fail(

@@ -8,17 +8,27 @@
 #include "sim/protocols/raft/format.hpp"
 #include "sim/protocols/sides.hpp"
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/key.hpp"
 
 namespace lockstep::sim::one_leader {
 namespace {
 
 JointSettings read_joint(Reader& config) {
   JointSettings joint;
-  joint.leads_all = config.choice("leads", {"all", "election"}, 0) == 0;
-  joint.follower_reads = config.boolean("follower_reads", false);
-  joint.level = static_cast<std::uint32_t>(
-      config.integer("level", joint.level, raft::naming_level, raft::newest_level));
-  joint.write_every = config.duration("write_every", {});
+  bool leads_only_election = !joint.leads_all;
+  key::read(config, "leads", key::choice("all", "election"), leads_only_election,
+            "[Scope of the elected leader](protocols/fencing.md#one-leader): `\"all\"` or "
+            "`\"election\"`.");
+  joint.leads_all = !leads_only_election;
+  key::read(config, "follower_reads", key::boolean, joint.follower_reads,
+            "Let [followers answer reads](reference/http_api.md).");
+  key::read(
+      config, "level", key::Integer{raft::naming_level, raft::newest_level}, joint.level,
+      "Cluster feature level. With `2`, the cluster stays at level 2 until the action `upgrade`.");
+  key::read(config, "write_every", key::duration, joint.write_every,
+            {"Interval at which clients post a message and ask every node for a guarded write. A "
+             "post without an answer is repeated at the next node after the same interval.",
+             "none"});
   return joint;
 }
 
@@ -27,12 +37,16 @@ void read_parts(Reader& config, std::uint32_t nodes) {
   ProtocolFormat log = lamport_format();
   log.read_config = check_co_hosted_lamport_config;
   for (const ProtocolFormat& side : {raft_format(), advanced_bully_format(), log}) {
-    Reader part = config.object(side.name);
+    Reader part = key::object(config, side.name,
+                              "Settings of this protocol. `raft.members` is the number of initial "
+                              "members of all three, by default all nodes.");
     side.read_config(part, nodes);
+    if (side.name != "raft") key::withdraw(part, "members");
     if (const auto members = part.take("members"); members && side.name != "raft")
       members->fail_at_key("the store decides who the members are; set config.raft.members");
-    for (const char* key : {"named", "consent_every"}) {
-      if (const auto value = part.take(key))
+    for (const char* name : {"named", "consent_every"}) {
+      key::withdraw(part, name);
+      if (const auto value = part.take(name))
         value->fail_at_key("only the protocol " + side.name + " supports this key; leave it out");
     }
   }

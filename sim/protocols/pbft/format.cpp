@@ -4,6 +4,7 @@
 
 #include "core/quorum/batch_limit.hpp"
 #include "sim/protocols/raft/clients.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/world/faults/described.hpp"
 
 namespace lockstep::sim {
@@ -17,19 +18,27 @@ std::vector<std::string> operation_names() { return {"put", "get", "delete", "ap
 
 pbft::Config read_pbft_config(Reader& config) {
   pbft::Config read;
-  read.view_timeout = config.positive_duration("view_timeout", read.view_timeout);
-  read.max_view_timeout = config.positive_duration(
-      "max_view_timeout", std::max(read.max_view_timeout, read.view_timeout));
-  read.status_interval = config.positive_duration("status_interval", read.status_interval);
-  read.checkpoint_interval =
-      config.integer("checkpoint_interval", read.checkpoint_interval, 1, 10'000);
-  read.requests_per_view =
-      config.integer("requests_per_view", read.requests_per_view, 0, 1'000'000);
-  read.local_requests = config.boolean("local_requests", read.local_requests);
-  read.batch_size = static_cast<std::uint32_t>(
-      config.integer("batch_size", read.batch_size, 1, quorum::max_batch_size));
-  read.open_batches =
-      static_cast<std::uint32_t>(config.integer("open_batches", read.open_batches, 1, 10'000));
+  key::read(config, "view_timeout", key::positive_duration, read.view_timeout,
+            "Time that a request may wait. It doubles with each view change, until a request is "
+            "executed.");
+  read.max_view_timeout = std::max(read.max_view_timeout, read.view_timeout);
+  key::read(config, "max_view_timeout", key::positive_duration, read.max_view_timeout,
+            "Limit of the doubling of `view_timeout`. The default grows to `view_timeout`.");
+  key::read(config, "status_interval", key::positive_duration, read.status_interval,
+            "Interval at which a replica checks whether it is stuck. It answers one `status` of "
+            "each peer per interval.");
+  key::read(config, "checkpoint_interval", key::Integer{1, 10'000}, read.checkpoint_interval,
+            "Sequence numbers between two checkpoints.");
+  key::read(config, "requests_per_view", key::Integer{0, 1'000'000}, read.requests_per_view,
+            "Number of sequence numbers after which even a correct primary is replaced; 0 means "
+            "never. Use this to reach the later entries of `rounds`.");
+  key::read(config, "local_requests", key::boolean, read.local_requests,
+            "Whether replicas may act as clients through `submit`. A faulty replica can then write "
+            "to the store.");
+  key::read(config, "batch_size", key::Integer{1, quorum::max_batch_size}, read.batch_size,
+            "Largest number of requests in a pre-prepare.");
+  key::read(config, "open_batches", key::Integer{1, 10'000}, read.open_batches,
+            "Limit on proposed but unexecuted batches, if `batch_size` is above 1.");
   if (read.max_view_timeout < read.view_timeout)
     config.fail("max_view_timeout",
                 "is below the view_timeout of " + to_text(read.view_timeout) + "; make it longer");
@@ -46,11 +55,18 @@ void check_pbft_config(Reader& config, std::uint32_t nodes) {
 
 std::string read_submit(const std::string&, Reader& arguments, std::uint32_t) {
   const std::vector<std::string> names = operation_names();
-  const std::string& name = names[arguments.need("operation").choice(names)];
-  Json read = {{"operation", name}, {"key", arguments.need("key").string()}};
-  if (name != "get" && name != "delete") read["value"] = arguments.need("value").string();
+  const std::string name = key::get(arguments, "operation", key::OneOf{&names},
+                                    {"The operation on the store.", "required for PBFT"});
+  Json read = {{"operation", name},
+               {"key", key::get(arguments, "key", key::string,
+                                {"The key of the operation.", "required for PBFT"})}};
+  if (name != "get" && name != "delete")
+    read["value"] = key::get(arguments, "value", key::string,
+                             {"The written value.", "required for PBFT's writes"});
   if (name == "cas") {
-    if (const auto expected = arguments.take("expected")) read["expected"] = expected->string();
+    if (const auto expected = key::take(arguments, "expected", key::string,
+                                        {"The value that a `cas` expects.", "the key is absent"}))
+      read["expected"] = expected->string();
   }
   return read.dump();
 }

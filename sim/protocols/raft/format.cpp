@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/raft/messages.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/world/faults/described.hpp"
 #include "sim/world/rosters.hpp"
@@ -18,12 +19,14 @@ constexpr std::uint64_t highest_term = std::uint64_t{1} << 48;
 constexpr std::size_t longest_log = 100'000;
 
 void read_timing(Reader& config, raft::Config& raft) {
-  const DurationRange timeout =
-      config.range("election_timeout", {raft.election_timeout_low, raft.election_timeout_high});
+  DurationRange timeout{raft.election_timeout_low, raft.election_timeout_high};
+  key::read(config, "election_timeout", key::range, timeout,
+            "Range of the random election timeout.");
   raft.election_timeout_low = timeout.low;
   raft.election_timeout_high = timeout.high;
   if (timeout.low <= Duration(0)) config.fail("election_timeout", "must be above zero");
-  raft.heartbeat = config.positive_duration("heartbeat", raft.heartbeat);
+  key::read(config, "heartbeat", key::positive_duration, raft.heartbeat,
+            "Heartbeat interval. Must be below the shortest election timeout.");
   if (raft.heartbeat >= timeout.low) {
     config.fail(config.has("heartbeat") ? "heartbeat" : "election_timeout",
                 "the heartbeat, " + to_text(raft.heartbeat) +
@@ -34,14 +37,20 @@ void read_timing(Reader& config, raft::Config& raft) {
 
 void read_limits(Reader& config, raft::Config& raft) {
   constexpr std::uint64_t most = std::numeric_limits<std::uint32_t>::max();
-  raft.max_entries_per_message = static_cast<std::uint32_t>(
-      config.integer("max_entries_per_message", raft.max_entries_per_message, 1, most));
-  raft.max_bytes_per_message = config.size("max_bytes_per_message", raft.max_bytes_per_message);
-  raft.max_entries_in_flight = static_cast<std::uint32_t>(
-      config.integer("max_entries_in_flight", raft.max_entries_in_flight, 1, most));
-  raft.max_bytes_in_flight = config.size("max_bytes_in_flight", raft.max_bytes_in_flight);
-  raft.max_uncommitted_bytes = config.size("max_uncommitted_bytes", raft.max_uncommitted_bytes);
-  raft.snapshot_bytes = config.size("snapshot_bytes", raft.snapshot_bytes);
+  key::read(config, "max_entries_per_message", key::Integer{1, most}, raft.max_entries_per_message,
+            "Maximum log entries per append message.");
+  key::read(config, "max_bytes_per_message", key::size, raft.max_bytes_per_message,
+            "Maximum size of the entries in one message. A larger entry is sent alone. A new "
+            "leader sends at most 16 KiB in a message until its first commit.");
+  key::read(config, "max_entries_in_flight", key::Integer{1, most}, raft.max_entries_in_flight,
+            "Maximum number of unacknowledged log entries per follower.");
+  key::read(config, "max_bytes_in_flight", key::size, raft.max_bytes_in_flight,
+            "Maximum size of the unacknowledged log entries per follower.");
+  key::read(config, "max_uncommitted_bytes", key::size, raft.max_uncommitted_bytes,
+            "Maximum size of uncommitted entries; above it, the leader refuses requests.");
+  key::read(config, "snapshot_bytes", key::size, raft.snapshot_bytes,
+            "Amount of committed data that triggers a snapshot, unless the previous snapshot is "
+            "larger. 0 disables automatic snapshots.");
   for (const char* key :
        {"max_bytes_per_message", "max_bytes_in_flight", "max_uncommitted_bytes"}) {
     const auto value = config.take(key);
@@ -92,14 +101,19 @@ raft::Record& record_of(const std::string& name, const Value& value, std::uint32
 
 Records read_records(Reader& reader, std::uint32_t nodes) {
   Records records;
-  for (const auto& [name, value] : reader.object("logs").value().members()) {
+  const Reader logs = key::object(reader, "logs",
+                                  "For each node, the terms of the no-op entries in its log from "
+                                  "index 1, such as `\"1 1 4\"`.");
+  for (const auto& [name, value] : logs.value().members()) {
     raft::Record& record = record_of(name, value, nodes, records);
     record.entries = read_log(value);
     if (record.entries.empty()) continue;
     record.first = raft::LogIndex(1);
     record.term = record.entries.back().term;
   }
-  for (const auto& [name, value] : reader.object("terms").value().members()) {
+  const Reader terms = key::object(
+      reader, "terms", {"For each node, its current term.", "the last term in its log"});
+  for (const auto& [name, value] : terms.value().members()) {
     raft::Record& record = record_of(name, value, nodes, records);
     const raft::Term term(value.integer(1, highest_term));
     if (term < record.term) {
@@ -108,7 +122,8 @@ Records read_records(Reader& reader, std::uint32_t nodes) {
     }
     record.term = term;
   }
-  for (const auto& [name, value] : reader.object("votes").value().members()) {
+  const Reader votes = key::object(reader, "votes", "For each node, its vote in the current term.");
+  for (const auto& [name, value] : votes.value().members()) {
     raft::Record& record = record_of(name, value, nodes, records);
     record.vote = read_node(value, nodes);
     if (record.term == raft::Term(0)) value.fail("a vote needs a term; add the node to 'terms'");
@@ -122,26 +137,54 @@ Records read_records(Reader& reader, std::uint32_t nodes) {
 RaftSettings read_raft_config(Reader& config, std::uint32_t nodes) {
   RaftSettings settings;
   read_timing(config, settings.raft);
-  settings.raft.pre_vote = config.boolean("pre_vote", settings.raft.pre_vote);
-  settings.raft.sticky = config.boolean("sticky", settings.raft.sticky);
-  settings.raft.check_quorum = config.boolean("check_quorum", settings.raft.check_quorum);
-  settings.raft.check_disk = config.boolean("check_disk", settings.raft.check_disk);
-  settings.raft.dynamic_quorum = config.boolean("dynamic_quorum", false);
-  const auto reads = config.choice("reads", {"read_index", "local", "lease"}, 0);
+  key::read(config, "pre_vote", key::boolean, settings.raft.pre_vote,
+            "Enable PreVote: a node checks that it could win before it starts an election.");
+  key::read(config, "sticky", key::boolean, settings.raft.sticky,
+            "Refuse votes while the current leader is still in contact.");
+  key::read(config, "check_quorum", key::boolean, settings.raft.check_quorum,
+            "Make a leader step down when it loses contact with a majority.");
+  key::read(config, "check_disk", key::boolean, settings.raft.check_disk,
+            "Make a leader step down when its disk stalls for an election timeout.");
+  key::read(
+      config, "dynamic_quorum", key::boolean, settings.raft.dynamic_quorum,
+      "**Unsafe.** A leader excludes from its quorum the members that were silent for an election "
+      "timeout. [Acknowledged writes can be lost](../scenarios/raft/dynamic_quorum.json).");
+  std::size_t reads = 0;
+  key::read(config, "reads", key::choice("read_index", "local", "lease"), reads,
+            "`read_index` confirms the leadership before each answer. "
+            "[`lease`](reference/configuration.md#raftreads), which requires `members`, skips that "
+            "during a lease. `local` always skips it, and is **unsafe**: reads may be stale.");
   settings.read_index = reads != 1;
   settings.raft.leases = reads == 2;
-  settings.raft.lease_margin_percent = static_cast<std::uint32_t>(
-      config.integer("lease_margin_percent", settings.raft.lease_margin_percent, 0, 99));
-  settings.sessions = config.boolean("sessions", settings.sessions);
-  settings.session_idle = config.positive_duration("session_idle", settings.session_idle);
-  settings.max_answer_bytes = config.size("max_answer_bytes", settings.max_answer_bytes);
+  key::read(config, "lease_margin_percent", key::Integer{0, 99}, settings.raft.lease_margin_percent,
+            key::not_in_lockstepd(
+                "Percentage by which a member's clock may outrun the leader's, for lease reads."));
+  key::read(config, "sessions", key::boolean, settings.sessions,
+            "Deduplicate retried requests. `false` is **unsafe**: it applies them again.");
+  key::read(
+      config, "session_idle", key::positive_duration, settings.session_idle,
+      key::not_in_lockstepd("Idle time after which a session ends. A client opens a new session "
+                            "after half of this time."));
+  key::read(
+      config, "max_answer_bytes", key::size, settings.max_answer_bytes,
+      key::not_in_lockstepd("Total size of the responses that sessions cache for retries, above "
+                            "which the oldest are dropped."));
   read_limits(config, settings.raft);
-  if (nodes > 0 && config.has("members"))
-    settings.members = static_cast<std::uint32_t>(config.integer("members", nodes, 1, nodes));
+  if (nodes > 0 && key::is_wanted(config, "members"))
+    key::read(config, "members", key::Integer{1, nodes, "`nodes`"}, settings.members,
+              {"Number of initial members. Stores the membership in the log.", "all nodes"});
   settings.raft.asks_consent = nodes > 0 && config.has("consent_every");
-  if (settings.raft.asks_consent)
-    settings.consent_every = config.positive_duration("consent_every", seconds(1));
-  settings.named = config.boolean("named", true);
+  if (nodes > 0 && key::is_wanted(config, "consent_every"))
+    key::read(
+        config, "consent_every", key::positive_duration, settings.consent_every,
+        key::not_in_lockstepd(
+            {"Interval at which steps of a membership change are approved. Simulates the wait for "
+             "the [consent of co-hosted protocols](explanation/node.md#co-hosted-protocols).",
+             "none"}));
+  key::read(config, "named", key::boolean, settings.named,
+            "With `false`, all nodes are members, and the log stores the membership only after "
+            "[`name_members`](reference/scenarios.md#fault-actions), as in the "
+            "[upgrade](how-to/upgrade.md) of an old cluster.");
   if (!settings.named && settings.members != 0 && settings.members != nodes)
     config.fail("named", "with \"named\": false all nodes start as members; leave 'members' out");
   if (!settings.named) settings.members = nodes;

@@ -5,6 +5,7 @@
 #include "sim/protocols/flood/format.hpp"
 #include "sim/protocols/raft/format.hpp"
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/key.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -12,7 +13,11 @@ namespace {
 using Read = void (*)(Reader&, std::uint32_t);
 
 void read_sides(Reader& both, std::uint32_t nodes, Read raft, Read flood) {
-  Reader of_raft = both.object("raft"), of_flood = both.object("flood");
+  Reader of_raft =
+      key::object(both, "raft", "The same keys as for the protocol [`raft`](protocols/raft.md).");
+  Reader of_flood = key::object(
+      both, "flood",
+      "The same keys as for the protocol [`flood`](protocols/file_sharing.md#in-the-simulator).");
   raft(of_raft, nodes);
   flood(of_flood, nodes);
   both.finish();

@@ -5,6 +5,7 @@
 #include "sim/protocols/raft/format.hpp"
 #include "sim/protocols/sides.hpp"
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/key.hpp"
 
 namespace lockstep::sim::store {
 namespace {
@@ -16,8 +17,11 @@ struct OwnSettings {
 
 OwnSettings read_own(Reader& config) {
   OwnSettings own;
-  own.watch_bytes = config.size("watch_bytes", own.watch_bytes);
-  own.lease_ttl = config.positive_duration("lease_ttl", own.lease_ttl);
+  key::read(config, "watch_bytes", key::size, own.watch_bytes,
+            "Size of the recent changes that a server keeps for watchers. Each change counts 128 B "
+            "plus its key and value.");
+  key::read(config, "lease_ttl", key::positive_duration, own.lease_ttl,
+            "Time to live that clients request for leases.");
   return own;
 }
 
@@ -29,8 +33,12 @@ OwnSettings own_settings(const Scenario& scenario) {
 
 void read_all(Reader& config, std::uint32_t nodes) {
   read_own(config);
-  Reader raft = config.object("raft");
+  Reader raft = key::object(
+      config, "raft",
+      "Raft's keys, except `named`. The log stores the membership from the start. All nodes are "
+      "members unless `members` is smaller. `\"reads\": \"lease\"` requires `members`.");
   (void)read_raft_config(raft, nodes);
+  key::withdraw(raft, "named");
   if (const auto named = raft.take("named"))
     named->fail_at_key("in this protocol the log always stores the membership; leave it out");
   config.finish();

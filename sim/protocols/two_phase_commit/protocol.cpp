@@ -3,6 +3,7 @@
 
 #include "core/two_phase_commit/two_phase_commit.hpp"
 #include "sim/hosted/author/lockstep.hpp"
+#include "sim/scenario/key.hpp"
 
 namespace lockstep::two_phase_commit {
 inline namespace built_in {
@@ -44,6 +45,15 @@ Protocol<Member> declare() {
   return protocol;
 }
 
+void describe_config(sim::Reader& config, std::uint32_t) {
+  namespace key = sim::key;
+  const Member::Config usual;
+  key::describe(config, "work", key::duration, usual.work,
+                "Time after which a participant prepares.");
+  key::describe(config, "timeout", key::duration, usual.timeout,
+                "Time after which an undecided node aborts.");
+}
+
 }  // namespace
 }  // namespace built_in
 }  // namespace lockstep::two_phase_commit
@@ -54,6 +64,7 @@ inline namespace built_in {
 Protocol two_phase_commit_protocol() {
   Protocol protocol = author::protocol_of(two_phase_commit::declare().definition());
   add_rules(protocol.format, two_phase_commit::rule_table());
+  protocol.format.read_config = two_phase_commit::describe_config;
   return protocol;
 }
 

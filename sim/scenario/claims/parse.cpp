@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "sim/base/member_name.hpp"
+#include "sim/scenario/key.hpp"
+#include "sim/scenario/protocol_keys.hpp"
 #include "sim/scenario/suggest.hpp"
 #include "sim/scenario/units.hpp"
 
@@ -83,6 +85,20 @@ std::optional<Instant> read_instant(const Value& value, Duration duration) {
   return Instant() + value.duration();
 }
 
+void declare_state_keys(const Reader& expect) {
+  key::declare(expect, "states[].at", "time or `end`",
+               "The instant at which the state is checked.");
+  key::declare(expect, "states[].from", "time or `end`",
+               {"Start of the window in which the state is checked.", "the start of the run"});
+  key::declare(expect, "states[].until", "time or `end`",
+               {"End of that window.", "the end of the run"});
+  key::declare(expect, "states[].all", "object",
+               "Fields that every running node must match. At least one node must be up.");
+  key::declare(expect, "states[].NODES.role", "name", "The role of the node, or `down`.");
+  key::declare(expect, "states[].any", "object", "Fields that at least one node must match.");
+  key::declare(expect, "states[].leader", "object", "Fields that the leader must match.");
+}
+
 StateClaim read_state(const Value& value, bool never, const ParseContext& context) {
   StateClaim claim{never, Instant(), std::nullopt, {}, claim_text(value), value.path()};
   for (const auto& [key, member] : value.members()) {
@@ -105,9 +121,11 @@ AnswerClaim read_answer(Reader reader, const Workload& load, const ParseContext&
   AnswerClaim claim;
   claim.text = claim_text(reader.value());
   claim.path = reader.value().path();
-  const std::uint32_t client = read_client(reader.need("client"), context);
+  const std::uint32_t client = read_client(
+      key::need(reader, "client", "client", "The client of the scripted operation."), context);
   claim.client = NodeId(client_base + client);
-  claim.at = Instant() + reader.need("at").duration();
+  claim.at =
+      Instant() + key::get(reader, "at", key::duration, "The time of the scripted operation.");
   const auto require_line = [&](const std::string& verb, const char* key) {
     for (const Operation& line : load.script) {
       if (line.client == client && line.at == claim.at && (verb == "line" || line.verb == verb))
@@ -119,17 +137,22 @@ AnswerClaim read_answer(Reader reader, const Workload& load, const ParseContext&
   };
   require_line("line", "at");
   const std::vector<std::string> ends{"ok", "failed", "unknown", "!= ok"};
-  const std::string& end = ends[reader.choice("ends", ends, 0)];
+  std::string end = ends.front();
+  key::read(reader, "ends", key::OneOf{&ends}, end,
+            "The outcome. `unknown` means that the client gave up, or that the operation was still "
+            "pending at the end.");
   claim.ends = end == ends.back() ? std::vector{ends[1], ends[2]} : std::vector{end};
-  if (const auto reads = reader.take("reads")) {
+  if (const auto reads =
+          key::take(reader, "reads", "string or `null`",
+                    "The value that a `get` returns, or `null` if the key is absent.")) {
     require_line("get", "reads");
     claim.reads.emplace(reads->json().is_null() ? std::nullopt : std::optional(reads->string()));
   }
-  if (const auto swaps = reader.take("swaps")) {
+  if (const auto swaps = key::take(reader, "swaps", key::boolean, "Whether a `cas` succeeds.")) {
     require_line("cas", "swaps");
     claim.swaps = swaps->boolean();
   }
-  if (const auto takes = reader.take("takes"))
+  if (const auto takes = key::take(reader, "takes", "limit", "A limit on the operation's latency."))
     claim.takes = read_limit(*takes, FigureKind::duration);
   if (end != "ok" && (claim.reads || claim.swaps || claim.takes))
     reader.fail(
@@ -159,6 +182,10 @@ const FigureSpec& figure_named(const std::string& name, const Value& place,
 }
 
 RunClaims read_run_claims(Reader& expect, const Scenario& scenario, const ParseContext& context) {
+  if (key::recording != nullptr) {
+    declare_state_keys(expect);
+    declare_sweep_claim_keys(expect);
+  }
   RunClaims claims;
   const auto list = [&](const char* key) {
     const auto value = expect.take(key);

@@ -3,6 +3,8 @@
 #include <numeric>
 
 #include "sim/scenario/claims/parse.hpp"
+#include "sim/scenario/key.hpp"
+#include "sim/scenario/protocol_keys.hpp"
 #include "sim/scenario/suggest.hpp"
 
 namespace lockstep::sim {
@@ -129,6 +131,25 @@ void add_claims(Reader reader, const Sweep& sweep, const std::vector<PointFormat
 }
 
 }  // namespace
+
+void declare_sweep_claim_keys(const Reader& expect) {
+  for (const std::string statistic : {"mean", "median", "min", "max"})
+    key::declare(expect, "sweep[]." + statistic, key::string,
+                 "The metric for which `is` limits this statistic of the runs.");
+  key::declare(expect, "sweep[].share", key::string,
+               "A metric with a limit, a coverage condition or an invariant. `is` limits the "
+               "fraction of runs in which it occurs.");
+  key::declare(expect, "sweep[].sometimes", "list of conditions",
+               "Each of these conditions, written as for `share`, occurs in at least one run.");
+  key::declare(expect, "sweep[].is", "limit",
+               {"The limit on the statistic or the share.", "required without `sometimes`"});
+  key::declare(expect, "sweep[].where", "object",
+               {"Selects points by the values of their axes. Example: `{ \"nodes\": [5, 7] }`.",
+                "all points"});
+  key::declare(expect, "sweep[].pooled", key::boolean,
+               {"Apply the assertion to the runs of all points together, instead of each point.",
+                "on only with `sometimes`"});
+}
 
 std::vector<SweepClaim> read_sweep_claims(const Value& list, const Sweep& sweep,
                                           const std::vector<PointFormat>& points) {

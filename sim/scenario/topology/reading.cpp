@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/scenario/topology/graph_file.hpp"
 
@@ -33,10 +34,22 @@ Graph graph_of_file(const std::string& path, std::uint32_t nodes) {
 
 Topology read_topology(Reader topology, std::uint32_t nodes) {
   Topology read;
-  read.shape = static_cast<Topology::Shape>(topology.choice("shape", shape_names(), 0));
-  read.degree = static_cast<std::uint32_t>(topology.integer("degree", 0, 0, 1'000'000));
-  read.chance = topology.ratio("chance", read.chance);
-  if (const auto path = topology.take("path")) {
+  if (const auto shape = key::take(topology, "shape", "name",
+                                   {"`complete`, `ring`, `grid`, `tree`, `random_regular`, "
+                                    "`erdos_renyi`, `barabasi_albert`, `watts_strogatz` or `file`. "
+                                    "Random shapes are generated from the seed.",
+                                    "complete graph"}))
+    read.shape = static_cast<Topology::Shape>(shape->choice(shape_names()));
+  key::read(topology, "degree", key::Integer{0, 1'000'000}, read.degree,
+            "The children per node in a `tree`, the links per node in `random_regular`, the links "
+            "of each new node in `barabasi_albert`, and the nearest neighbours on the ring in "
+            "`watts_strogatz`.");
+  key::read(
+      topology, "chance", key::ratio, read.chance,
+      "The probability of each link in `erdos_renyi`, and of rewiring a link in `watts_strogatz`.");
+  if (const auto path =
+          key::take(topology, "path", "path",
+                    "The [graph file](reference/scenarios.md#graph-files) of the shape `file`.")) {
     read.path = path->string();
     if (read.shape == Topology::Shape::file) {
       read.path = find_file(*path);

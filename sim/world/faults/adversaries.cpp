@@ -2,6 +2,8 @@
 #include <algorithm>
 
 #include "sim/scenario/fault_estimates.hpp"
+#include "sim/scenario/fault_keys.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/scenario/parse_treason.hpp"
 #include "sim/scenario/traitor_count.hpp"
@@ -44,8 +46,10 @@ std::vector<Target> read_byzantine_nodes(const Value& value, const ParseContext&
 
 FaultAction read_traitor(const Value& value, const ParseContext& context) {
   Reader reader = value.object();
-  Traitor traitor{read_byzantine_nodes(reader.need("who"), context), {}};
-  const Value does = reader.need("does");
+  Traitor traitor{read_byzantine_nodes(need_who(reader), context), {}};
+  const Value does = key::need(
+      reader, "does", "list",
+      "The [strategies](reference/scenarios.md#adversaries) that the traitor applies, in order.");
   for (const Value& item : does.items())
     traitor.does.push_back(read_treason(item.object(), context));
   if (traitor.does.empty()) does.fail("is empty; list at least one behaviour");
@@ -57,7 +61,9 @@ FaultAction read_twins(const Value& value, const ParseContext& context) {
   if (!value.json().is_object()) return Twins{read_byzantine_nodes(value, context), {}};
   Reader reader = value.object();
   NoneTwice none_twice;
-  const Value who = reader.need("who"), second = reader.need("second");
+  const Value who = need_who(reader);
+  const Value second =
+      key::need(reader, "second", "targets", "The nodes that talk to the second copy.");
   Twins twins{read_byzantine_nodes(who, context), read_targets(second, context)};
   none_twice.add(who, twins.who);
   none_twice.add(second, twins.second);

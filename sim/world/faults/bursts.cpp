@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/scenario/fault_estimates.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/world/faults/draw.hpp"
 #include "sim/world/faults/injector.hpp"
@@ -75,20 +76,25 @@ std::string text_of(const Latency& by) {
 // Which messages: from whom, to whom, of which kinds; each may be left out.
 void read_some_ends(Reader& reader, const ParseContext& context, Burst& burst) {
   NoneTwice none_twice;
-  const auto read = [&](const char* key, std::vector<Target>& targets) {
-    const auto value = reader.take(key);
+  const auto read = [&](const char* name, std::vector<Target>& targets, const char* description) {
+    const auto value = key::take(reader, name, "targets", {description, "everyone"});
     if (!value) return;
     targets = read_targets(*value, context);
     none_twice.add(*value, targets);
   };
-  read("from", burst.from);
-  read("to", burst.to);
-  const auto kinds = reader.take("messages");
+  read("from", burst.from, "The senders whose messages are affected.");
+  read("to", burst.to, "The receivers whose messages are affected.");
+  const auto kinds = key::take(reader, "messages", "name or list of names",
+                               {"The types of message that are affected.", "all types"});
   if (!kinds) return;
   for (const Value& kind : kinds->json().is_array() ? kinds->items() : std::vector{*kinds})
     require_message(burst.messages.emplace_back(kind.string()), kind, context.format);
   if (burst.messages.empty())
     kinds->fail("is empty; name a message type, or leave the key out for all types");
+}
+
+Value need_ratio(Reader& reader) {
+  return key::need(reader, "ratio", key::ratio, "The fraction of the messages that is affected.");
 }
 
 Ratio read_some(const Value& value) {
@@ -107,7 +113,7 @@ FaultAction read_ratio(const Value& value, const ParseContext& context) {
     return burst;
   }
   Reader reader = value.object();
-  burst.ratio = read_some(reader.need("ratio"));
+  burst.ratio = read_some(need_ratio(reader));
   read_some_ends(reader, context, burst);
   reader.finish();
   return burst;
@@ -120,8 +126,11 @@ FaultAction read_reorder(const Value& value, const ParseContext& context) {
   Reader reader = value.object();
   Burst burst;
   burst.kind = Burst::Kind::reorder;
-  burst.ratio = read_some(reader.need("ratio"));
-  burst.by = {Latency::Shape::uniform, Duration(0), reader.need("by").positive_duration(), 0};
+  burst.ratio = read_some(need_ratio(reader));
+  burst.by = {Latency::Shape::uniform, Duration(0),
+              key::get(reader, "by", key::positive_duration,
+                       "The longest time for which a message is held back."),
+              0};
   read_some_ends(reader, context, burst);
   reader.finish();
   return burst;
@@ -136,7 +145,7 @@ FaultAction read_delay(const Value& value, const ParseContext& context) {
     return burst;
   }
   Reader reader = value.object();
-  burst.by = reader.need("by").latency();
+  burst.by = key::get(reader, "by", key::latency, "The added latency, sampled for each message.");
   read_some_ends(reader, context, burst);
   reader.finish();
   return burst;

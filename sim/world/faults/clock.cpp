@@ -6,6 +6,8 @@
 
 #include "core/base/check.hpp"
 #include "sim/scenario/fault_estimates.hpp"
+#include "sim/scenario/fault_keys.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/world/faults/injector.hpp"
@@ -72,9 +74,11 @@ constexpr Condition drifting{
 FaultAction read_clock(const Value& value, const ParseContext& context) {
   Reader reader = value.object();
   ClockFault clock;
-  clock.who = read_nodes(reader.need("who"), context);
-  const auto jump = reader.take("jump");
-  const auto drift = reader.take("drift");
+  clock.who = read_nodes(need_who(reader), context);
+  const auto jump = key::take(reader, "jump", "signed duration",
+                              "Moves the clock forward, or back as in `\"-3 s\"`.");
+  const auto drift =
+      key::take(reader, "drift", "ppm", "Makes the clock run fast, or slow as in `\"-200 ppm\"`.");
   reader.finish();
   if (!jump && !drift) reader.fail("nothing happens to the clock; add 'jump' or 'drift'");
   if (jump) clock.jump = jump->signed_duration();

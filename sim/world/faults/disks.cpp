@@ -1,4 +1,6 @@
 // Disks are slow, full, stuck or wrong. What is on them is found out at a start.
+#include "sim/scenario/fault_keys.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/scenario/program_files.hpp"
@@ -115,10 +117,12 @@ FaultAction read_lose_tail(const Value& value, const ParseContext& context) {
   constexpr std::uint64_t most_records = 1'000'000;
   if (!value.json().is_object()) return read_disk_fault<DiskFault::Kind::lose_tail>(value, context);
   Reader reader = value.object();
-  DiskFault fault{read_nodes(reader.need("who"), context), DiskFault::Kind::lose_tail};
-  fault.records = static_cast<std::uint32_t>(reader.integer("records", 1, 1, most_records));
-  const auto unreplicated = reader.take("unreplicated");
-  fault.unreplicated = unreplicated && unreplicated->boolean();
+  DiskFault fault{read_nodes(need_who(reader), context), DiskFault::Kind::lose_tail};
+  key::read(reader, "records", key::Integer{1, most_records}, fault.records,
+            "The most records that are removed.");
+  key::read(reader, "unreplicated", key::boolean, fault.unreplicated,
+            "Also remove records that no intact majority has. Otherwise some protocols [lose only "
+            "replicated records](explanation/faults.md#disks).");
   reader.finish();
   return fault;
 }
@@ -176,8 +180,9 @@ constinit const FaultSpec SlowDisk::spec{
     .key = "slow_disk",
     .read = [](const Value& value, const ParseContext& context) -> FaultAction {
       Reader reader = value.object();
-      SlowDisk slow{read_nodes(reader.need("who"), context),
-                    reader.need("latency").positive_duration()};
+      SlowDisk slow{
+          read_nodes(need_who(reader), context),
+          key::get(reader, "latency", key::positive_duration, "The time that each sync takes.")};
       reader.finish();
       return slow;
     },

@@ -2,6 +2,8 @@
 #include <numeric>
 
 #include "sim/scenario/fault_estimates.hpp"
+#include "sim/scenario/fault_keys.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/world/faults/injector.hpp"
 #include "sim/world/random_faults/harms.hpp"
@@ -63,8 +65,9 @@ std::vector<Target> read_isolated(const Value& value, const ParseContext& contex
 FaultAction read_isolate(const Value& value, const ParseContext& context) {
   if (!value.json().is_object()) return Isolate{read_isolated(value, context), Isolate::Way::both};
   Reader reader = value.object();
-  Isolate isolate{read_isolated(reader.need("who"), context), Isolate::Way::both};
-  isolate.way = static_cast<Isolate::Way>(reader.choice("way", {"both", "in", "out"}, 0));
+  Isolate isolate{read_isolated(need_who(reader), context), Isolate::Way::both};
+  key::read(reader, "way", key::choice("both", "in", "out"), isolate.way,
+            "The direction in which the links are cut.");
   reader.finish();
   return isolate;
 }
@@ -72,7 +75,7 @@ FaultAction read_isolate(const Value& value, const ParseContext& context) {
 FaultAction read_slow_link(const Value& value, const ParseContext& context) {
   Reader reader = value.object();
   auto [from, to] = read_ends(reader, context);
-  const Duration by = reader.need("by").positive_duration();
+  const Duration by = key::get(reader, "by", key::positive_duration, "The added latency.");
   reader.finish();
   return SlowLink{std::move(from), std::move(to), by};
 }
@@ -83,7 +86,8 @@ FaultAction read_throttle(const Value& value, const ParseContext& context) {
         "the links of a platform can be changed only by profiles in the platform file; leave this "
         "out");
   Reader reader = value.object();
-  Throttle throttle{read_nodes(reader.need("who"), context), reader.need("bandwidth").bandwidth()};
+  Throttle throttle{read_nodes(need_who(reader), context),
+                    key::get(reader, "bandwidth", key::bandwidth, "The remaining bandwidth.")};
   reader.finish();
   return throttle;
 }

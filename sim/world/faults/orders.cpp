@@ -1,5 +1,7 @@
 // What nodes are told to do, and what they find when they measure themselves.
+#include "sim/scenario/fault_keys.hpp"
 #include "sim/scenario/hospital.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/world/faults/injector.hpp"
 #include "sim/world/faults/limiter.hpp"
@@ -12,17 +14,23 @@ FaultAction read_vitals(const Value& value, const ParseContext& context) {
     value.fail_at_key("nodes of the protocol " + context.format.name +
                       " do not report health metrics; leave this out");
   Reader reader = value.object();
-  if (const auto hospital = reader.take("hospital")) {
+  if (const auto hospital =
+          key::take(reader, "hospital", "object",
+                    "Sets all [hospital metrics](protocols/election.md#hospital-data) of a running "
+                    "node, in place of `cpu` and `memory`.")) {
     if (reader.has("cpu") || reader.has("memory"))
       hospital->fail_at_key(
           "'hospital' cannot be combined with 'cpu' or 'memory'; split this into two faults");
-    Tell tell{read_nodes(reader.need("who"), context),
+    Tell tell{read_nodes(need_who(reader), context),
               std::string(hospital_verb) + read_hospital_figures(*hospital).dump()};
     reader.finish();
     return tell;
   }
-  Measure measure{read_nodes(reader.need("who"), context), reader.need("cpu").ratio(), {}};
-  measure.memory = reader.ratio("memory", {1, 4});
+  Measure measure{read_nodes(need_who(reader), context),
+                  key::get(reader, "cpu", key::ratio,
+                           {"The used share of the processor.", "required without `hospital`"}),
+                  {1, 4}};
+  key::read(reader, "memory", key::ratio, measure.memory, "The used share of the memory.");
   reader.finish();
   return measure;
 }
@@ -33,10 +41,14 @@ FaultAction read_members(const Value& value, const ParseContext& context) {
                       " cannot be changed; leave this out");
   Reader reader = value.object();
   ChangeMembers change;
-  if (const auto add = reader.take("add")) change.who = read_nodes(*add, context);
-  if (const auto remove = reader.take("remove")) change.second = read_nodes(*remove, context);
-  change.learners = reader.boolean("learners", false);
-  change.cancel = reader.boolean("cancel", false);
+  if (const auto add = key::take(reader, "add", "targets", "The nodes that become members."))
+    change.who = read_nodes(*add, context);
+  if (const auto remove =
+          key::take(reader, "remove", "targets", "The nodes that stop being members."))
+    change.second = read_nodes(*remove, context);
+  key::read(reader, "learners", key::boolean, change.learners,
+            "Raft: the added nodes do not vote until they are added a second time.");
+  key::read(reader, "cancel", key::boolean, change.cancel, "Raft: cancel a pending change.");
   reader.finish();
   if (change.who.empty() && change.second.empty() && !change.cancel)
     reader.fail("the membership change is empty; name nodes to 'add' or to 'remove'");

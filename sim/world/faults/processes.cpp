@@ -1,6 +1,8 @@
 // Processes crash, lose their disks, restart and pause.
 #include "sim/world/faults/processes.hpp"
 
+#include "sim/scenario/fault_keys.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_targets.hpp"
 #include "sim/scenario/program_files.hpp"
 #include "sim/world/faults/conditions.hpp"
@@ -76,10 +78,13 @@ void crash_at_start(FaultInjector& faults, std::uint32_t node, std::uint32_t tim
 FaultAction read_crash(const Value& value, const ParseContext& context) {
   if (!value.json().is_object()) return Crash{read_nodes(value, context)};
   Reader reader = value.object();
-  Crash crash{read_nodes(reader.need("who"), context)};
-  crash.again = static_cast<std::uint32_t>(reader.integer("again", 0, 1, most_relapses));
-  const auto torn = reader.take("torn");
-  crash.torn = torn && torn->boolean();
+  Crash crash{read_nodes(need_who(reader), context)};
+  key::read(reader, "again", key::Integer{1, most_relapses}, crash.again,
+            {"Number of times that the node crashes again during recovery, each time for the same "
+             "duration.",
+             "never"});
+  const auto torn = key::read(reader, "torn", key::boolean, crash.torn,
+                              "Leave a part of the write in progress on the disk.");
   if (crash.torn && !context.format.has_records) {
     torn->fail_at_key("the protocol " + context.format.name +
                       " stores nothing on disk; leave this out");

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/text/to_text.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/server_faults.hpp"
 #include "sim/world/faults/killed.hpp"
@@ -25,8 +26,6 @@ constinit const Condition condition::failing_write{.name = "failing write",
 
 namespace server_specs {
 namespace {
-
-constexpr Duration default_grace = seconds(10);
 
 // Returns the nodes that have received the order.
 EndpointSet send_order(const Fault& fault, FaultInjector& faults, const EndpointSet& who) {
@@ -145,9 +144,20 @@ std::string read_server_arguments(const std::string& key, Reader& reader) {
   const std::string option = option_of_server_fault(key);
   ServerOrder order{key, {}};
   if (option == "grace") {
-    order.option = to_text(reader.positive_duration(option, server_specs::default_grace));
+    Duration grace = seconds(10);
+    key::read(reader, "grace", key::positive_duration, grace,
+              "Time after `SIGTERM` at which the remaining processes are killed.");
+    order.option = to_text(grace);
+  } else if (option == "task") {
+    order.option =
+        key::get(reader, "task", key::string, "The name of a command in `config.tasks`.");
+  } else if (option == "name") {
+    key::read(reader, "name", key::string, order.option,
+              {"A part of the process's command line.", "any process"});
   } else {
-    order.option = option == "task" ? reader.need(option).string() : reader.string(option, "");
+    key::read(reader, "file", key::string, order.option,
+              {"A pattern for the file's path in the node's folder, in which `*` also matches `/`.",
+               "any file"});
   }
   return order.arguments();
 }

@@ -1,7 +1,9 @@
 // The fault that slows a node's processor.
 #include <fmt/format.h>
 
+#include "sim/scenario/fault_keys.hpp"
 #include "sim/scenario/fault_spec.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/world/faults/injector.hpp"
 
@@ -19,8 +21,9 @@ constexpr Condition slow_processor{.name = "slow processor",
 
 FaultAction read_slow_processor(const Value& value, const ParseContext& context) {
   Reader reader = value.object();
-  const Value speed = reader.need("speed");
-  SlowProcessor slow{read_nodes(reader.need("who"), context), speed.ratio()};
+  const Value speed = key::need(reader, "speed", key::ratio,
+                                "The fraction of the usual speed. Must be above zero.");
+  SlowProcessor slow{read_nodes(need_who(reader), context), speed.ratio()};
   if (slow.speed.never()) speed.fail("must be above zero; use the fault 'pause' to stop a node");
   reader.finish();
   return slow;

@@ -6,6 +6,7 @@
 #include <stdexcept>
 
 #include "sim/hosted/programs/clients/encodings.hpp"
+#include "sim/scenario/key.hpp"
 
 namespace lockstep::sim::programs {
 namespace {
@@ -124,10 +125,8 @@ std::vector<int> read_statuses(const Value& value) {
 }
 
 // `usual` are the statuses of a condition that names none.
-ReplyConditions read_conditions(Reader& reader, const std::string& key,
-                                const std::vector<int>& usual) {
+ReplyConditions read_conditions(const std::optional<Value>& value, const std::vector<int>& usual) {
   ReplyConditions conditions;
-  const auto value = reader.take(key);
   if (!value) return conditions;
   for (const Value& item : one_or_list(*value)) {
     if (!item.json().is_object()) {
@@ -136,9 +135,14 @@ ReplyConditions read_conditions(Reader& reader, const std::string& key,
     }
     if (item.json().empty()) item.fail("the condition is empty; add 'status', 'body' or 'json'");
     Reader condition = item.object();
-    const auto status = condition.take("status");
-    conditions.push_back({status ? read_statuses(*status) : usual, condition.string("body", "")});
-    for (const auto& [path, wanted] : condition.object("json").value().members())
+    const auto status =
+        key::take(condition, "status", "status or list", "The HTTP statuses that match.");
+    conditions.push_back({status ? read_statuses(*status) : usual});
+    key::read(condition, "body", key::string, conditions.back().body,
+              {"A text that the reply's body must contain.", "any body"});
+    const Reader fields =
+        key::object(condition, "json", "The values that places in the reply must have.");
+    for (const auto& [path, wanted] : fields.value().members())
       conditions.back().json.emplace_back(read_reply_place(path, wanted), wanted.json());
     condition.finish();
   }
@@ -146,7 +150,8 @@ ReplyConditions read_conditions(Reader& reader, const std::string& key,
 }
 
 void read_request_headers(Reader& reader, std::map<std::string, std::string>& headers) {
-  for (const auto& [name, value] : reader.object("headers").value().members()) {
+  const Reader written = key::object(reader, "headers", "Further headers of the request.");
+  for (const auto& [name, value] : written.value().members()) {
     if ((name + value.string()).find_first_of("\r\n") != std::string::npos)
       value.fail("a header cannot have a line end; remove it");
     std::erase_if(headers, [lower = in_lower_case(name)](const auto& header) {
@@ -157,22 +162,40 @@ void read_request_headers(Reader& reader, std::map<std::string, std::string>& he
 }
 
 void read_meanings(Reader& reader, const std::string& verb, HttpTemplate& request) {
-  const std::vector<int> successes{200, 201, 204};
-  request.ok = read_conditions(reader, "ok", successes);
+  const std::vector<int> successes{200, 201, 204}, redirections{307, 308};
+  const auto take = [&](const char* name, const char* description,
+                        const std::vector<int>* usual = nullptr) {
+    if (usual != nullptr) key::declare_default(reader, name, "replies", *usual, description);
+    return key::take(reader, name, "replies", description);
+  };
+  request.ok = read_conditions(
+      take("ok", "The replies that mean success, or for `cas` a swap.", &successes), successes);
   if (request.ok.empty()) request.ok.push_back({successes});
-  request.fail = read_conditions(reader, "fail", {});
-  request.unknown = read_conditions(reader, "unknown", {});
-  request.redirect = read_conditions(reader, "redirect", {});
-  if (!reader.has("redirect")) request.redirect.push_back({{307, 308}});
+  request.fail = read_conditions(
+      take("fail", "The replies that promise that the operation had no effect."), {});
+  request.unknown = read_conditions(take("unknown", "Exceptions to the other conditions."), {});
+  request.redirect = read_conditions(take("redirect",
+                                          "The replies after which the request is sent to the node "
+                                          "in `Location`, up to five times.",
+                                          &redirections),
+                                     {});
+  if (!reader.has("redirect")) request.redirect.push_back({redirections});
   if (verb == "cas" || verb == "cas_absent") {
-    (void)reader.need("not_swapped");
-    request.not_swapped = read_conditions(reader, "not_swapped", successes);
+    request.not_swapped = read_conditions(
+        key::need(
+            reader, "not_swapped", "replies",
+            {"The replies that mean that the comparison did not match.", "required for `cas`"}),
+        successes);
   }
   if (verb != "get") return;
-  request.absent = read_conditions(reader, "absent", successes);
-  const auto value = reader.take("value");
+  request.absent = read_conditions(
+      take("absent", "For `get`: the replies that mean that the key is absent, such as `404`."),
+      successes);
+  const auto value = key::take(reader, "value", key::string,
+                               {"For `get`: where the value is in the reply.", "the whole body"});
   request.value = value ? read_reply_place(value->string(), *value) : ReplyPlace();
-  if (const auto version = reader.take("version"))
+  if (const auto version = key::take(reader, "version", key::string,
+                                     "For `get`: where the value's version is in the reply."))
     request.version = read_reply_place(version->string(), *version);
 }
 
@@ -200,16 +223,25 @@ HttpTemplate read_http_template(Reader reader, const std::string& verb,
   HttpTemplate request;
   const bool is_put = verb == "put" || verb == "cas" || verb == "cas_absent";
   const char* const usual = verb == "get" ? "GET" : verb == "delete" ? "DELETE" : "POST";
-  request.method = reader.string("method", is_put ? "PUT" : usual);
+  key::has_free_name(reader, "OPERATION");
+  request.method = is_put ? "PUT" : usual;
+  key::read(
+      reader, "method", key::string, request.method,
+      {"The request's method.",
+       "`GET` for `get`, `DELETE` for `delete`, `PUT` for `put` and `cas`, otherwise `POST`"});
   if (request.method.empty() ||
       request.method.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ") != std::string::npos)
     reader.fail("method", "expected a method in capitals, such as POST");
-  request.path = reader.need("path").string();
+  request.path = key::get(reader, "path", key::string,
+                          "The path and the query. Placeholders in it are percent-encoded.");
   if (!request.path.starts_with('/') || request.path.find_first_of(" \r\n") != std::string::npos)
     reader.fail("path", "a path begins with / and has no spaces, as in /kv/{key}");
   request.headers = common_headers;
   read_request_headers(reader, request.headers);
-  if (const auto body = reader.take("body")) request.body = body->json();
+  if (const auto body =
+          key::take(reader, "body", "any value",
+                    {"A string, or an object or list that is sent as JSON.", "empty"}))
+    request.body = body->json();
   read_meanings(reader, verb, request);
   reader.finish();
   check_placeholders(reader, verb, request);

@@ -10,6 +10,7 @@
 #include "sim/hosted/programs/clients/log_check.hpp"
 #include "sim/hosted/programs/clients/message_verbs.hpp"
 #include "sim/hosted/programs/clients/transactions.hpp"
+#include "sim/scenario/key.hpp"
 #include "sim/scenario/parse_parts.hpp"
 
 namespace lockstep::sim::programs {
@@ -17,10 +18,9 @@ namespace {
 
 constexpr std::uint32_t most_first_keys = 10'000;
 
-std::vector<std::string> read_own_names(Reader& client, const std::string& key,
+std::vector<std::string> read_own_names(const std::optional<Value>& list,
                                         std::vector<std::string> taken) {
   std::vector<std::string> names;
-  const auto list = client.take(key);
   if (!list) return names;
   for (const Value& item : list->items()) {
     const std::string name = item.string();
@@ -34,7 +34,10 @@ std::vector<std::string> read_own_names(Reader& client, const std::string& key,
 }
 
 void read_exercising_operations(Reader& client, ClientSettings& settings) {
-  const auto table = client.take("exercised_by");
+  const auto table = key::take(client, "exercised_by", "object",
+                               {"For each own rule, the operations that [exercise "
+                                "it](reference/program_clients.md#own-operations-and-rules).",
+                                "any operation"});
   if (!table) return;
   std::vector<std::string> verbs = client_operations();
   verbs.insert(verbs.end(), settings.operations.begin(), settings.operations.end());
@@ -51,7 +54,9 @@ void read_exercising_operations(Reader& client, ClientSettings& settings) {
 
 std::vector<NodeId> read_serving_nodes(Reader& client, std::uint32_t nodes) {
   std::set<NodeId> serving;
-  if (const auto list = client.take("nodes")) {
+  if (const auto list =
+          key::take(client, "nodes", "list of nodes",
+                    {"The nodes that serve clients, such as `[\"n1\"]`.", "all nodes"})) {
     for (const Value& item : list->items()) serving.insert(read_node(item, nodes));
     if (serving.empty()) list->fail("no node serves clients; name one, or leave the key out");
   } else {
@@ -136,12 +141,14 @@ void require_valid_messages(const ClientSettings& client, const Scenario& scenar
 }
 
 void read_kind_of_transactions(Reader& client, ClientSettings& settings) {
-  settings.transacts_on_lists = client.choice("transactions", {"registers", "lists"}, 0) == 1;
-  const auto appends = client.take("appends_per_key");
-  if (!appends) return;
-  if (!settings.transacts_on_lists)
-    appends->fail_at_key("applies only to lists; set 'transactions' to \"lists\", or leave it out");
-  settings.appends_per_key = appends->integer(1, 1'000'000);
+  key::read(client, "transactions", key::choice("registers", "lists"), settings.transacts_on_lists,
+            "Whether [transactions](reference/program_clients.md#transactions) put values into "
+            "registers, or append to lists.");
+  if (client.has("appends_per_key") && !settings.transacts_on_lists)
+    client.need("appends_per_key")
+        .fail_at_key("applies only to lists; set 'transactions' to \"lists\", or leave it out");
+  key::read(client, "appends_per_key", key::Integer{1, 1'000'000}, settings.appends_per_key,
+            "The average number of appends after which transactions on lists move on to new keys.");
 }
 
 }  // namespace
@@ -206,31 +213,56 @@ std::shared_ptr<const ClientSettings> read_client_settings(Reader& client, std::
   std::vector<std::string> reserved = client_operations();
   std::erase_if(reserved, [](const std::string& verb) { return !is_standard_operation(verb); });
   reserved.insert(reserved.end(), {"at", "client", "post", "headers", "setup", "cas_absent"});
-  settings->operations = read_own_names(client, "operations", reserved);
+  settings->operations = read_own_names(
+      key::take(
+          client, "operations", "list of names",
+          "The client's [own operations](reference/program_clients.md#own-operations-and-rules)."),
+      reserved);
   const bool has_program = client.has("command") || client.has("commands");
-  const auto http = client.take("http");
+  const auto http = key::take(client, "http", "object",
+                              "The [templates](reference/program_clients.md#http-templates) of the "
+                              "built-in client. Set either `http` or `command`.");
   if (http && has_program) http->fail_at_key("a client has either 'http' or 'command'; remove one");
   if (has_program) {
     settings->program = read_program(client, nodes);
-    settings->rules = read_own_names(client, "rules", rules_of_every_workload());
+    settings->rules =
+        read_own_names(key::take(client, "rules", "list of names",
+                                 "A client program's [own "
+                                 "rules](reference/program_clients.md#own-operations-and-rules)."),
+                       rules_of_every_workload());
     read_exercising_operations(client, *settings);
     read_kind_of_transactions(client, *settings);
-    settings->is_careful = client.choice("restart", {"unknown", "timeout"}, 0) == 1;
+    key::read(
+        client, "restart", key::choice("unknown", "timeout"), settings->is_careful,
+        "When a client program is [restarted](reference/program_clients.md#careless-clients): "
+        "after every unknown result, or only after a timeout.");
   } else if (http) {
     settings->http = read_http_templates(http->object(), settings->operations);
   }
-  if (const auto port = client.take("port"); port && port->json().is_string())
+  const auto port = key::take(client, "port", "name or number",
+                              {"The port that clients connect to.", "the node's first port"});
+  if (port && port->json().is_string())
     settings->port.name = port->string();
   else if (port)
     settings->port.number = static_cast<std::uint16_t>(port->integer(1, 65535));
   settings->nodes = read_serving_nodes(client, nodes);
-  settings->routing = static_cast<ClientSettings::Routing>(
-      client.choice("routing", {"failover", "fixed", "random"}, 0));
-  settings->reads_each_node = client.choice("final_reads", {"each", "any"}, 0) == 0;
-  settings->reads_first_contents = client.choice("first_contents", {"empty", "read"}, 0) == 1;
+  key::read(client, "routing", key::choice("failover", "fixed", "random"), settings->routing,
+            "`c1` begins with the first node, `c2` with the second, and so on. With `failover`, a "
+            "client moves to the next node whenever an operation does not succeed. With `fixed`, "
+            "it stays. `random` chooses a node for each operation.");
+  bool reads_any_node = !settings->reads_each_node;
+  key::read(
+      client, "final_reads", key::choice("each", "any"), reads_any_node,
+      "Whether each node must answer the [final reads](reference/program_clients.md#final-reads), "
+      "or any one. Use `any` if only a leader answers.");
+  settings->reads_each_node = !reads_any_node;
+  key::read(client, "first_contents", key::choice("empty", "read"), settings->reads_first_contents,
+            "Whether the store starts empty, or its [first "
+            "contents](reference/program_clients.md#first-contents) are read.");
   if (settings->reads_first_contents && !settings->offers("get"))
     client.fail("first_contents", "the client cannot read; add a template for 'get'");
-  settings->min_success = client.ratio("min_success", settings->min_success);
+  key::read(client, "min_success", key::ratio, settings->min_success,
+            "The share of the workload's operations that must succeed for a pass.");
   (void)client.take("command");  // so that it is suggested for a misspelt key
   client.finish();
   if (!http && !has_program)
