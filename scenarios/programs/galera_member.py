@@ -14,7 +14,7 @@ import sys
 import time
 from pathlib import Path
 
-PORT, BEAT_SECONDS, FRESH_SECONDS, PATIENCE_SECONDS = 4500, 0.25, 2, 10
+PORT, BEAT_SECONDS, FRESH_SECONDS = 4500, 0.25, 2
 PRIMARY, OUTSIDE = "primary", "outside"  # the state of a member that is down is its position
 OUTSIDE_STATES = (b"OPEN", b"CLOSED", b"DESTROYED")  # as Galera's log names them
 SERVER = ["mariadbd", "--defaults-file=/node/my.cnf",
@@ -45,6 +45,15 @@ class Peers:
     def states(self) -> dict[str, str]:
         return {address: state for address, (at, state) in self.heard.items() if time.monotonic() - at < FRESH_SECONDS}
 
+    def lack_cluster(self) -> bool:
+        """Whether all the others are known to be outside a primary component."""
+        states = self.states()
+        return len(states) == len(self.addresses) and PRIMARY not in states.values()
+
+    def patience_seconds(self) -> int:
+        """How long a server may stay outside a primary component. Joining one may have to wait for timeouts."""
+        return 2 if self.lack_cluster() else 10
+
 
 def recover_position() -> tuple[int, list[str]]:
     """Returns the number of the member's last transaction, which only InnoDB knows, and the flag that passes it on."""
@@ -63,7 +72,7 @@ def must_found_cluster(peers: Peers, own: str, position: int) -> bool:
         states = peers.states()
         if PRIMARY in states.values():
             return False
-        if len(states) == len(peers.addresses) and OUTSIDE not in states.values():
+        if peers.lack_cluster() and OUTSIDE not in states.values():
             positions = {own: position} | {address: int(state) for address, state in states.items()}
             if max(sorted(positions), key=positions.__getitem__) == own:
                 return True
@@ -76,7 +85,7 @@ def serve(peers: Peers, flags: list[str]) -> int | None:
         os.close(log_end)
         signal.signal(signal.SIGTERM, lambda *_: server.terminate())
         state, since, line = OUTSIDE, time.monotonic(), b""
-        while state == PRIMARY or time.monotonic() - since < PATIENCE_SECONDS:
+        while state == PRIMARY or time.monotonic() - since < peers.patience_seconds():
             if peers.exchange(state, log):
                 text = os.read(log, 1 << 16)
                 os.write(sys.stderr.fileno(), text)
