@@ -19,7 +19,7 @@ PRIMARY, OUTSIDE = "primary", "outside"  # the state of a member that is down is
 OUTSIDE_STATES = (b"OPEN", b"CLOSED", b"DESTROYED")  # as Galera's log names them
 SERVER = ["mariadbd", "--defaults-file=/node/my.cnf",
           f"--innodb-flush-log-at-trx-commit={os.environ['FLUSH_AT_COMMIT']}"]
-SAVED_STATE = Path("data/grastate.dat")
+SAVED_STATE, COORDINATOR_LOG = Path("data/grastate.dat"), Path("data/tc.log")
 
 
 class Peers:
@@ -55,24 +55,29 @@ class Peers:
         return 2 if self.lack_cluster() else 10
 
 
-def recover_position() -> tuple[int, list[str]]:
+def recover_position() -> tuple[int | None, list[str]]:
     """Returns the number of the member's last transaction, which only InnoDB knows, and the flag that passes it on."""
-    if not SAVED_STATE.exists() or not Path("data/mysql").exists():
+    # A power failure during a start can leave this log without its header. The server then asks for its removal.
+    if COORDINATOR_LOG.exists() and not any(COORDINATOR_LOG.read_bytes()):
+        COORDINATOR_LOG.unlink()
+    if not SAVED_STATE.exists() or not Path("data/mysql").exists() or Path("data/sst_in_progress").exists():
         return -1, []
     log = subprocess.run([*SERVER, "--wsrep-recover"], capture_output=True, text=True, errors="replace", check=False)
     found = re.search(r"Recovered position: *([-0-9a-f]+:(-?\d+))", log.stderr)
-    return (int(found[2]), [f"--wsrep-start-position={found[1]}"]) if found else (-1, [])
+    return (int(found[2]), [f"--wsrep-start-position={found[1]}"]) if found else (None, [])
 
 
-def must_found_cluster(peers: Peers, own: str, position: int) -> bool:
+def must_found_cluster(peers: Peers, own: str, position: int | None) -> bool:
     """Waits until there is a cluster to join, or until all members are down and this one is the most advanced."""
     peers.heard.clear()
     while True:
-        peers.exchange(str(position))
+        peers.exchange(OUTSIDE if position is None else str(position))
         states = peers.states()
         if PRIMARY in states.values():
             return False
         if peers.lack_cluster() and OUTSIDE not in states.values():
+            if position is None:
+                sys.exit("operator: this member's position cannot be recovered, so no member may start a new cluster")
             positions = {own: position} | {address: int(state) for address, state in states.items()}
             if max(sorted(positions), key=positions.__getitem__) == own:
                 return True
