@@ -88,7 +88,7 @@ def note_on_versions(versions: Iterable[str]) -> str:
     older = sorted(used - {version(), NOT_RECORDED})
     names = [f"the older version{'s' * (len(older) > 1)} {listed(older)}"] if older else []
     names += ["an unrecorded version"] if NOT_RECORDED in used else []
-    return f" {'Partly from' if version() in used else 'From'} {listed(names)}." if names else ""
+    return f" {'Partly measured on' if version() in used else 'Measured on'} {listed(names)}." if names else ""
 
 
 def describe(origins: Iterable[Origin]) -> str:

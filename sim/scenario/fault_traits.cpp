@@ -37,7 +37,7 @@ constexpr FaultTraits all[] = {
      .in_endings = true,
      .given_to = users_protocols,
      .example = R"(`{ "from": "leader", "to": ["n2", "n3"] }`)",
-     .effect = "Cuts links in one direction."},
+     .effect = "Cuts links in one direction: a one-way, or asymmetric, partition."},
     {.key = "isolate",
      .family = Family::network,
      .messages = Messages::lost,
@@ -266,7 +266,7 @@ constexpr FaultTraits all[] = {
      .example = R"(`"n3"` or `{ "who": "n3", "second": ["n4", "n5"] }`)",
      .effect =
          "Starts a second copy of the node under the same id. The nodes in `second` talk to the "
-         "copy and all others to the original. Without `second`, both talk to all nodes."},
+         "copy and all others to the original. In the short form, both talk to all nodes."},
     {.key = "vitals",
      .family = Family::order,
      .example = R"(`{ "who": "n4", "cpu": "85 %", "memory": "50 %" }`)",

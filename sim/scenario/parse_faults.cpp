@@ -182,11 +182,11 @@ Instant read_within(const Value& value, Duration duration) {
 void read_window(Reader& reader, const ParseContext& context, Instant from, Fault& fault) {
   const auto from_value =
       key::take(reader, "from", key::duration,
-                {"The time from which a fault with `every`, `random` or `when` may fire.",
+                {"The earliest time at which a repeated or triggered fault may fire.",
                  "after one period with `every`, otherwise the start of the run"});
   const auto until_value =
       key::take(reader, "until", key::duration,
-                {"The time until which a fault with `every`, `random` or `when` may fire.",
+                {"The time until which a repeated or triggered fault may fire.",
                  "the end of the run"});
   fault.from = from_value ? read_within(*from_value, context.duration) : from;
   fault.until = until_value ? instant_of(*until_value) : Instant(context.duration.ns());

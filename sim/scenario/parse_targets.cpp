@@ -285,7 +285,7 @@ std::vector<Target> read_nodes(const Value& value, const ParseContext& context) 
     if (target.kind == Kind::client || target.kind == Kind::clients)
       value.fail("this can happen to nodes only, not to clients; name nodes");
     if (target.kind == Kind::rest)
-      value.fail("'rest' is allowed only in partition, cut and slow_link; name the nodes");
+      value.fail("'rest' is allowed only in a fault with two sides; name the nodes");
   }
   NoneTwice().add(value, targets);
   return targets;

@@ -46,8 +46,8 @@ class Pages(unittest.TestCase):
 
     def test_an_older_or_unknown_version_is_named(self) -> None:
         self.assertEqual(note_on_versions([version()]), "")
-        self.assertEqual(note_on_versions(["0.0.1"]), " From the older version 0.0.1.")
-        self.assertEqual(note_on_versions([version(), NOT_RECORDED]), " Partly from an unrecorded version.")
+        self.assertEqual(note_on_versions(["0.0.1"]), " Measured on the older version 0.0.1.")
+        self.assertEqual(note_on_versions([version(), NOT_RECORDED]), " Partly measured on an unrecorded version.")
 
     def test_a_block_without_an_end_swallows_no_text(self) -> None:
         page = Path(self.enterContext(tempfile.TemporaryDirectory()), "page.md")
