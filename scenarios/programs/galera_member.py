@@ -20,6 +20,7 @@ OUTSIDE_STATES = (b"OPEN", b"CLOSED", b"DESTROYED")  # as Galera's log names the
 SERVER = ["mariadbd", "--defaults-file=/node/my.cnf",
           f"--innodb-flush-log-at-trx-commit={os.environ['FLUSH_AT_COMMIT']}"]
 SAVED_STATE, COORDINATOR_LOG = Path("data/grastate.dat"), Path("data/tc.log")
+COORDINATOR_HEADER = b"\xfe#\x05t"
 
 
 class Peers:
@@ -57,8 +58,8 @@ class Peers:
 
 def recover_position() -> tuple[int | None, list[str]]:
     """Returns the number of the member's last transaction, which only InnoDB knows, and the flag that passes it on."""
-    # A power failure during a start can leave this log without its header. The server then asks for its removal.
-    if COORDINATOR_LOG.exists() and not any(COORDINATOR_LOG.read_bytes()):
+    # The server spoils this log's header before it removes the file. A power failure can undo the removal.
+    if COORDINATOR_LOG.exists() and not COORDINATOR_LOG.read_bytes().startswith(COORDINATOR_HEADER):
         COORDINATOR_LOG.unlink()
     if not SAVED_STATE.exists() or not Path("data/mysql").exists() or Path("data/sst_in_progress").exists():
         return -1, []
@@ -97,6 +98,9 @@ def serve(peers: Peers, flags: list[str]) -> int | None:
                 lines, _, line = (line + text).rpartition(b"\n")
                 for name in re.findall(rb"WSREP: (?:Shifting|Restored state) \S+ -> (\S+)", lines):
                     state, since = OUTSIDE if name in OUTSIDE_STATES else PRIMARY, time.monotonic()
+                # Galera's script does not sync the database that it has copied.
+                if b"SST completed on joiner" in lines and os.environ["SYNC_COPIES"] == "1":
+                    os.sync()
                 if not text:
                     return server.wait()
             elif server.poll() is not None:
