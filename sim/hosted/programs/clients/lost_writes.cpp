@@ -81,11 +81,12 @@ ValueOrigins origins_of_string(const WriteList& writes, const ValueSet& appended
 
 }  // namespace
 
+// A queued operation that was sent just before the read returned has the same order as that return.
 bool may_have_written(const HistoryOperation& operation, const HistoryOperation& read) {
   using enum HistoryOperation::Outcome;
   return is_standard_write(operation.verb) && operation.outcome != failed &&
          !(operation.outcome == ok && operation.is("cas") && !operation.swapped) &&
-         operation.invoked_order < read.returned_order;
+         operation.invoked_order <= read.returned_order;
 }
 
 FinalReadFindings check_final_read(std::span<const HistoryOperation* const> operations,

@@ -37,7 +37,8 @@ QueueFindings check_queue(std::span<const HistoryOperation> history, std::size_t
     }
     QueuedValue& value = values[{one.key, *one.found}];
     const auto has_begun = [&](const HistoryOperation* enqueue) {
-      return enqueue->invoked_order < one.returned_order;
+      // They are equal if the enqueue had been queued, and was sent just before this return.
+      return enqueue->invoked_order <= one.returned_order;
     };
     if (findings.unwritten == nullptr && std::ranges::none_of(value.enqueues, has_begun))
       findings.unwritten = &one;

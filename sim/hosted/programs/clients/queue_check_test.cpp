@@ -120,6 +120,9 @@ TEST_CASE("a queue invents a message that was not enqueued there before") {
   CHECK(invents(QueueHistory().enqueue("a", QueueEnding::failed).dequeue("a")));
   CHECK(invents(QueueHistory().enqueue("a", QueueEnding::ok, "other").dequeue("a")));
   CHECK_FALSE(invents(QueueHistory().enqueue("a", QueueEnding::unknown).dequeue("a")));
+  QueueHistory queued = QueueHistory().dequeue("a").enqueue("a");
+  queued.all[1].invoked_order = queued.all[0].returned_order;
+  CHECK_FALSE(invents(queued));
 }
 
 TEST_CASE("the duplicates of a queue are its successful deliveries beyond the first") {

@@ -52,6 +52,14 @@ TEST_CASE("read values: a read shows only writes that have begun and have not fa
   CHECK(history.findings() == "unwritten a");
 }
 
+TEST_CASE("read values: a queued write may be sent just before the read returns") {
+  SerialHistory history;
+  history.read("a");
+  const std::uint64_t return_of_read = history.operations.front().returned_order;
+  history.write("append", "a").invoked_order = return_of_read;
+  CHECK(history.findings() == "no duplicate");
+}
+
 TEST_CASE("read values: what a transaction may show is left to the isolation level") {
   SerialHistory history;
   history.write("transact", "", SerialHistory::Ending::failed).parts = {{true, "x", "a"}};
