@@ -121,6 +121,13 @@ def damage(cases: Cases) -> None:
     wipe = {**AT, "wipe": "n1"}
     cases.run("a wipe of the only node", scenario(wipe), 2, "faults have destroyed data on n1", "lost write")
     cases.run("a scenario that expects the loss", scenario(wipe, expect={"violates": "lost write"}), 0)
+    crash, get = {"at": "300 ms", "crash": "n1", "for": "10 ms"}, {"at": "500 ms", "client": "c1", "get": "a"}
+    cases.run("a stale read before the wipe", scenario(crash, wipe, mode="lazy", script=[put(100), get]), 1,
+              "linearizability: ")
+    cases.run("and one after it", scenario(wipe, script=[put(100), {**get, "at": "1 s"}]), 2, "may explain this")
+    paused = {"at": "400 ms", "pause": "n1", "for": "200 ms"}
+    cases.run("and one that the wipe overtakes", scenario(paused, {**wipe, "at": "550 ms"}, script=[put(100), get]), 2,
+              "may explain this")
     alone = {"client": scenario()["config"]["client"] | {"nodes": ["n1"]}}
     cases.run("a wipe of a minority", scenario(wipe, nodes=3, config=alone), 1, "lost write")
     is_first_start = "[ $(date +%s) -le $(($(stat -c %Y store) + 1)) ]"

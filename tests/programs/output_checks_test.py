@@ -80,6 +80,8 @@ def assertions(cases: Scripts) -> None:
     ends("none is evaluated", play(write(assertion("always", "sorted", False, hit=False)), SDK), "pass",
          "no 'always' assertion was evaluated")
     ends("a line is unreadable", play(write(HOLDS, FAILS[:-9]), SDK), "undecided", "Lockstep cannot read")
+    unfinished = f"{write(HOLDS)}; printf %s '{FAILS[:40]}' >> ./sdk.jsonl"
+    ends("a line has no end", play(unfinished, SDK, expect=STRICT), "undecided", "never finished the assertion")
     halves = f"exec 3> ./sdk.jsonl; printf %s '{FAILS[:40]}' >&3; {write(HOLDS)}; printf %s '{FAILS[40:]}' >&3"
     ends("two writers do not mix", play(halves, SDK), "violated", "server assertion: ")
 

@@ -86,6 +86,10 @@ class Clients {
   virtual void judge(const std::vector<HistoryOperation>& history, Instant healthy_since,
                      Instant now, const RunOptions& options, std::vector<Violation>& violations,
                      Outcome& outcome) = 0;
+  // What judge() would have found if the run had ended just before that instant.
+  [[nodiscard]] virtual std::vector<Violation> violations_before(
+      Instant end, const std::vector<HistoryOperation>& history,
+      const RunOptions& options) const = 0;
 };
 
 // For ProtocolFormat::operations and ProtocolFormat::rules.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 
 #include "sim/scenario/document.hpp"
@@ -27,11 +28,22 @@ std::vector<std::string> nodes_with(const std::deque<Server>& servers, bool Disk
 
 }  // namespace
 
+std::optional<Instant> start_of_data_loss(const std::deque<Server>& servers) {
+  std::vector<Instant> times;
+  for (const Server& server : servers) {
+    if (server.damage().has_lost_data) times.push_back(server.damage().lost_at);
+  }
+  if (2 * times.size() < servers.size()) return std::nullopt;
+  std::sort(times.begin(), times.end());
+  return times[(servers.size() - 1) / 2];
+}
+
 void excuse_damage(const std::deque<Server>& servers, const Scenario& scenario,
-                   std::vector<Violation>& violations, Outcome& outcome) {
+                   const std::vector<Violation>& before_loss, std::vector<Violation>& violations,
+                   Outcome& outcome) {
   const auto emptied = nodes_with(servers, &DiskDamage::has_lost_data);
   const auto corrupt = nodes_with(servers, &DiskDamage::is_corrupt);
-  const bool may_lose_data = 2 * emptied.size() >= servers.size();
+  const bool may_lose_data = start_of_data_loss(servers).has_value();
   const auto is_excused = [&](const Violation& violation) {
     if (may_lose_data) return violation.rule != wrong_data_rule;
     return has_timing(violation.rule, RuleTiming::recovery) && !corrupt.empty();
@@ -46,8 +58,16 @@ void excuse_damage(const std::deque<Server>& servers, const Scenario& scenario,
       may_lose_data ? fmt::format("faults have destroyed data on {}", fmt::join(emptied, " "))
                     : fmt::format("a server may refuse to serve the damaged files of {}",
                                   fmt::join(corrupt, " "));
+  std::set<std::string> unexcused;
+  for (const Violation& early : before_loss) {
+    const auto is_of_rule = [&](const Violation& one) { return one.rule == early.rule; };
+    if (unexcused.insert(early.rule).second) std::erase_if(violations, is_of_rule);
+    violations.push_back(early);
+  }
   std::erase_if(violations, [&](const Violation& violation) {
-    if (!is_excused(violation) || is_ignored(scenario, violation.rule)) return false;
+    if (!is_excused(violation) || is_ignored(scenario, violation.rule) ||
+        unexcused.contains(violation.rule))
+      return false;
     outcome.verdict = RunVerdict::undecided;
     outcome.reasons.push_back(
         fmt::format("{}, which may explain this: {}: {}", cause, violation.rule, violation.text));

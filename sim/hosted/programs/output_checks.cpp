@@ -155,7 +155,12 @@ void OutputChecks::report(RunState& run) {
 void OutputChecks::judge(const Site& site, Outcome& outcome) {
   // A kill may have cut such a line short, or only its line end is missing.
   for (const auto& [source, line] : unfinished_lines_) {
-    if (Json::accept(line)) add_assertion(site, source.first, line);
+    if (Json::accept(line)) {
+      add_assertion(site, source.first, line);
+    } else if (cut_short_.empty() && line.find_first_not_of(" \t\r") != std::string::npos) {
+      cut_short_ = fmt::format("{} never finished the assertion '{}'", display_name(source.first),
+                               short_quote(line));
+    }
   }
   report(site.run);
   site.run.witnesses.insert(met_conditions_.begin(), met_conditions_.end());
@@ -184,6 +189,8 @@ void OutputChecks::list(const Settings& settings, CheckList& checks) const {
     checks.remove(assertion_rule);
   } else if (!unreadable_.empty()) {
     checks.skipped(assertion_rule, unreadable_, one_object_a_line);
+  } else if (!cut_short_.empty()) {
+    checks.skipped(assertion_rule, cut_short_, "write each line with one call, without a buffer");
   } else if (!has_assertions_) {
     checks.skipped(assertion_rule, "no program wrote an assertion",
                    "build the server with the SDK enabled");

@@ -57,6 +57,7 @@ class OutputChecks {
   std::map<std::pair<NodeId, std::uint64_t>, std::string> unfinished_lines_;
   std::set<std::string> conditions_, met_conditions_;
   std::string unreadable_;  // describes the first such line
+  std::string cut_short_;   // the same for a line without an end
 };
 
 }  // namespace lockstep::sim::programs

@@ -141,6 +141,7 @@ void Server::kill_one_process(const std::string& name) {
 void Server::keep_backup(DiskImage files, bool is_of_wipe) {
   if (!damage_.backup || damage_.backup->is_outdated)
     damage_.backup = {std::move(files), !damage_.has_lost_data, is_of_wipe};
+  if (!damage_.has_lost_data) damage_.lost_at = site_.run.now;
   damage_.has_lost_data = true;
   damage_.is_corrupt = !is_of_wipe;
 }
@@ -187,7 +188,10 @@ void Server::count_refusal(const std::string& what) {
   tell("repair", "put back the files of " + name);
   // Otherwise the old files lack what the node has promised since.
   const bool is_intact = backup.is_of_intact_disk && !backup.is_outdated;
-  damage_ = {.has_lost_data = !is_intact, .is_corrupt = !is_intact, .backup = {}};
+  damage_ = {.has_lost_data = !is_intact,
+             .is_corrupt = !is_intact,
+             .backup = {},
+             .lost_at = damage_.lost_at};
 }
 
 void Server::start_task() {

@@ -40,6 +40,7 @@ struct DiskDamage {
     std::uint32_t refusals = 0;
   };
   std::optional<Backup> backup;
+  Instant lost_at = {};  // when the loss began
 };
 
 struct FaultRecord {

@@ -245,7 +245,10 @@ void Testbed::judge(Outcome& outcome) {
   std::vector<Violation> violations;
   clients_->judge(history, calm_since_ ? healthy_since_ : state.now, state.now, options_,
                   violations, outcome);
-  excuse_damage(servers_, scenario_, violations, outcome);
+  std::vector<Violation> before_loss;
+  if (const auto loss = start_of_data_loss(servers_); loss && !violations.empty())
+    before_loss = clients_->violations_before(*loss, history, options_);
+  excuse_damage(servers_, scenario_, before_loss, violations, outcome);
   state.collect(violations);
   client_checks_ = outcome.checks;
 }

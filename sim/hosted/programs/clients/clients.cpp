@@ -9,6 +9,7 @@
 
 #include "core/base/random.hpp"
 #include "core/text/to_text.hpp"
+#include "sim/check/judging/judged_history.hpp"
 #include "sim/hosted/programs/client.hpp"
 #include "sim/hosted/programs/clients/carrier.hpp"
 #include "sim/hosted/programs/clients/final_phase.hpp"
@@ -214,6 +215,14 @@ std::vector<ServerPort> ports_for_clients(const Scenario& scenario, const Settin
   return servers;
 }
 
+void forget_later_outcome(HistoryOperation& operation, Instant end) {
+  if (operation.outcome == HistoryOperation::Outcome::unknown || operation.returned < end) return;
+  operation.outcome = HistoryOperation::Outcome::unknown;
+  operation.found.reset();
+  operation.swapped = false;
+  operation.parts.clear();
+}
+
 class ClientsOfRun final : public Clients {
  public:
   ClientsOfRun(const Scenario& scenario, const Settings& settings, const Hosts& hosts)
@@ -290,6 +299,33 @@ class ClientsOfRun final : public Clients {
         context_,
         {sent, history, first_final_.value_or(history.size()), endings_, healthy_since, now},
         options.search_steps, violations, outcome);
+  }
+
+  [[nodiscard]] std::vector<Violation> violations_before(
+      Instant end, const std::vector<HistoryOperation>& history,
+      const RunOptions& options) const override {
+    std::vector<HistoryOperation> queued = history, sent = history;
+    judging::start_when_sent(sent, context_.send_times);
+    const auto later = std::ranges::find_if(
+        history, [&](const HistoryOperation& one) { return one.invoked >= end; });
+    for (std::vector<HistoryOperation>* operations : {&queued, &sent}) {
+      operations->resize(static_cast<std::size_t>(later - history.begin()));
+      for (HistoryOperation& one : *operations) forget_later_outcome(one, end);
+    }
+    std::deque<FinalPhase> endings;
+    for (const FinalPhase& ending : endings_) {
+      if (ending.has_ended_within(queued.size())) endings.push_back(ending);
+    }
+    endings.emplace_back(context_.settings, context_.key_type, patience_);
+
+    judging::HistoryKeeper keeper;  // the result folder gets the whole history
+    std::vector<Violation> violations;
+    Outcome unused;
+    judge_client_history(context_, {sent, queued, queued.size(), endings, end, end},
+                         options.search_steps, violations, unused);
+    // The client's own rules are reported for the whole run.
+    std::erase_if(violations, [&](const Violation& one) { return one.at > end; });
+    return violations;
   }
 
  private:

@@ -17,6 +17,7 @@ std::optional<FinalPhase::Attempt> FinalPhase::next(const std::vector<HistoryOpe
     note_outcome(history);
   if (plan_.empty() && stage_ == Stage::reading) plan_more(history);
   if (plan_.empty()) {
+    if (stage_ != Stage::ended) end_ = history.size();
     if (stage_ != Stage::waiting) stage_ = Stage::ended;
     return std::nullopt;
   }

@@ -39,6 +39,10 @@ class FinalPhase {
   [[nodiscard]] const Reads& reads() const { return reads_; }
   [[nodiscard]] const std::optional<Failure>& failure() const { return failure_; }
   [[nodiscard]] bool has_ended() const { return stage_ == Stage::ended; }
+  // Whether it has ended, and needs only that many operations of the history.
+  [[nodiscard]] bool has_ended_within(std::size_t operations) const {
+    return has_ended() && end_ <= operations;
+  }
   [[nodiscard]] bool has_all_reads() const {
     return stage_ >= Stage::writing && !(failure_ && failure_->is_read) && !is_cut_off_;
   }
@@ -73,6 +77,7 @@ class FinalPhase {
   Reads reads_;
   std::optional<Failure> failure_;
   std::size_t first_ = 0;  // the position of the first attempt in the history
+  std::size_t end_ = 0;    // the size of the history after the last attempt
   std::size_t reads_with_messages_ = 0;
   int repetitions_ = 0;  // of the reads of disputed keys
   bool is_cut_off_ = false;
