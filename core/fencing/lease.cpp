@@ -20,7 +20,7 @@ Duration margin(Duration length, Ratio drift) {
 
 std::string_view refusal(const LeaseConfig& config) {
   if (config.length <= Duration(0)) return "length must be above 0; try \"15 s\"";
-  if (seconds(86'400) < config.length) return "length must be at most 24 h";
+  if (seconds(86'400) < config.length) return "length must be at most 24 h; shorten the lease";
   if (config.renew_every <= Duration(0)) return "renew_every must be above 0; try \"5 s\"";
   if (config.drift.denominator <= config.drift.numerator)
     return "drift must be below 1; \"1/100\" is far more than clocks drift";

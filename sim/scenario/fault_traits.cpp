@@ -229,7 +229,7 @@ constexpr FaultTraits all[] = {
      .leads_to = {"start_refused"},
      .in_programs = {.turn = 21, .weight = 2},
      .example = R"(`"n3"`)",
-     .effect = "Flips one bit of durable data."},
+     .effect = "Flips one bit of durable data. An unmodified server is killed first."},
     {.key = "misdirect",
      .family = Family::damage,
      .keeps_victims = true,

@@ -42,6 +42,8 @@ class Help(unittest.TestCase):
                 "log matching": ["log matching (rule)", "Type: safety"],
                 "faults.crash.torn": ["faults[].crash.torn (key)", "Default: false"],
                 "settle": ["config.settle (key)", "Protocols: programs"],
+                "config.client.http.put.path": [".path (key)"],
+                "flip": ["Duration (for): no", "Duration (for): optional\n  Protocols: programs"],
                 "failover_ms": ["failover_ms (metric)", "Unit: ms"]}.items():
             text = self.lockstep("help", *name.split())
             for part in parts:

@@ -95,7 +95,7 @@ class Launcher {
 
   [[nodiscard]] const std::vector<NamedFile>& inputs() const { return inputs_; }
 
-  [[nodiscard]] Launch finish() && {
+  [[nodiscard]] Launch finish(const char* command_key) && {
     refuse_files_in_files();
     extend_search_path("PATH", {"usr/bin", "usr/sbin", "bin", "sbin"});
     extend_search_path("LD_LIBRARY_PATH",
@@ -108,10 +108,13 @@ class Launcher {
     const std::string searched =
         fmt::format("{}:{}:{}:{}", path, variable("PATH"), standard_path, own_folder.string());
     path += (path.empty() ? "" : ":") + std::string(standard_path);
-    for (auto* commands : {&launch_.commands, &launch_.prepare, &launch_.once}) {
-      for (Arguments& words : *commands) words.front() = find_program(words.front(), searched);
+    for (const auto& [key, commands] : {std::pair{command_key, &launch_.commands},
+                                        {"prepare", &launch_.prepare},
+                                        {"once", &launch_.once}}) {
+      for (Arguments& words : *commands) words.front() = find_program(key, words.front(), searched);
     }
-    for (auto& [name, words] : launch_.tasks) words.front() = find_program(words.front(), searched);
+    for (auto& [name, words] : launch_.tasks)
+      words.front() = find_program("tasks", words.front(), searched);
     environment_.insert({{"HOME", node_folder},
                          {"TMPDIR", node_folder},
                          {"PYTHONUNBUFFERED", "1"},
@@ -304,7 +307,7 @@ class Launcher {
     environment_[name].insert(0, list);
   }
 
-  [[nodiscard]] std::string find_program(const std::string& word,
+  [[nodiscard]] std::string find_program(const char* key, const std::string& word,
                                          const std::string& searched) const {
     const std::string folder = places_.folder + "/";
     const bool is_bare = word.find('/') == std::string::npos;
@@ -312,12 +315,11 @@ class Launcher {
       const InitialFile* const file =
           file_named(word.substr(word.starts_with(folder) ? folder.size() : 0));
       if (file != nullptr && !file->executable)
-        fail("command",
+        fail(key,
              in_quotes(word) + " is not executable; run chmod +x on it, or name its interpreter");
       if (file != nullptr || !launch_.prepare.empty()) return word;  // `prepare` may create it
     } else if (!is_bare && is_plain_file(word)) {
-      if (!is_executable_file(word))
-        fail("command", word + " is not executable; run chmod +x on it");
+      if (!is_executable_file(word)) fail(key, word + " is not executable; run chmod +x on it");
       return word;
     }
     std::istringstream places(is_bare ? searched : "");
@@ -325,12 +327,11 @@ class Launcher {
       if (place.starts_with('/') && is_executable_file(fs::path(place) / word))
         return fs::path(place) / word;
     }
-    fail("command",
-         fmt::format("there is no program {} {}", in_quotes(word),
-                     is_bare ? "beside the scenario, in its packages or on PATH; install "
-                               "it, give its path, or add its package to 'packages'"
-                             : "for " + display_name(self_) +
-                                   "; check the path, which may be relative to the scenario"));
+    fail(key, fmt::format("there is no program {} {}", in_quotes(word),
+                          is_bare ? "beside the scenario, in its packages or on PATH; install "
+                                    "it, give its path, or add its package to 'packages'"
+                                  : "for " + display_name(self_) +
+                                        "; check the path, which may be relative to the scenario"));
   }
 
   const Scenario& scenario_;
@@ -363,9 +364,9 @@ std::deque<Launcher> launchers_of(const Scenario& scenario, const Settings& sett
 Launch launch_of(const Scenario& scenario, const Settings& settings, NodeId self,
                  const Program& program) {
   std::deque<Launcher> launchers = launchers_of(scenario, settings, self, program);
-  Launch launch = std::move(launchers.front()).finish();
+  Launch launch = std::move(launchers.front()).finish("command");
   for (std::size_t index = 1; index < launchers.size(); ++index) {
-    Launch& upgrade = launch.upgrades.emplace_back(std::move(launchers[index]).finish());
+    Launch& upgrade = launch.upgrades.emplace_back(std::move(launchers[index]).finish("upgrade"));
     std::set<std::string> known;
     for (const InitialFile& file : launch.files) known.insert(file.path);
     for (InitialFile& file : std::exchange(upgrade.files, {})) {

@@ -107,7 +107,7 @@ void add_fault_topics(Topics& topics) {
   const auto add_for_servers = [&](const FaultTraits& fault) {
     Json topic = action_topic(fault.key, fault.effect, fault.example, "programs");
     const FaultSpec* const spec = find_server_spec(fault.key);
-    if (spec != nullptr) topic["for"] = duration_rule(spec->lasts);
+    topic["for"] = spec != nullptr ? duration_rule(spec->lasts) : duration_rule(Lasts::may);
     topics.add(std::move(topic), "programs");
   };
   for (const FaultTraits& fault : fault_table()) {
@@ -116,6 +116,7 @@ void add_fault_topics(Topics& topics) {
                                 families.at(static_cast<std::size_t>(fault.family)));
       topic["for"] = duration_rule(spec->lasts);
       topics.add(std::move(topic));
+      if (find_server_spec(fault.key) != nullptr) add_for_servers(fault);
     } else if (fault.variant_of.empty()) {
       add_for_servers(fault);
     }
@@ -238,11 +239,22 @@ std::string topic_name(const Json& topic) {
   return without_brackets(topic.at("name").get<std::string>());
 }
 
+// A part of the path in capitals stands for any name, as in "servers.NODE.region".
+bool fits_path(std::string_view name, std::string_view path) {
+  const std::size_t name_end = name.find('.'), path_end = path.find('.');
+  const std::string_view part = path.substr(0, path_end);
+  const bool is_free = std::ranges::all_of(part, [](char c) { return c >= 'A' && c <= 'Z'; });
+  if (!is_free && part != name.substr(0, name_end)) return false;
+  if (name_end == std::string_view::npos || path_end == std::string_view::npos)
+    return name_end == path_end;
+  return fits_path(name.substr(name_end + 1), path.substr(path_end + 1));
+}
+
 // "loss" finds "network.loss" too.
 std::vector<Json> topics_named(const std::vector<Json>& topics, const std::string& name) {
   std::vector<Json> found;
   for (const Json& topic : topics) {
-    if (topic_name(topic) == name || topic_name(topic).ends_with("." + name))
+    if (fits_path(name, topic_name(topic)) || topic_name(topic).ends_with("." + name))
       found.push_back(topic);
   }
   // The fault `crash` matters more than the key of a round with that name.

@@ -66,8 +66,9 @@ Config read(Reader& reader, std::uint32_t nodes) {
   choose_lease(config, has_length ? std::optional(length) : std::nullopt,
                has_renewal ? std::optional(renewal) : std::nullopt);
   key::read(reader, "older_lease", key::duration, config.older_lease,
-            "Simulates an upgrade in progress: members wait for a lease of this length to expire, "
-            "and store neither hospital metrics nor intents.");
+            "Simulates an upgrade in progress: a new leader acts only after a lease of this length "
+            "has expired, "
+            "and members store neither hospital metrics nor intents.");
   key::read(reader, "drift", key::ratio, config.lease.drift,
             "Safety margin of the lease for clock drift.");
   std::int64_t points = config.hysteresis / 1000;

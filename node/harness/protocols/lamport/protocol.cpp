@@ -31,8 +31,9 @@ Settings LamportProtocol::settings() const {
 std::vector<Obstacle> LamportProtocol::obstacles() const {
   std::vector<Obstacle> found = verbs_beyond(scenario_, {});
   const lamport::Config usual;
+  const sim::RosterSettings roster = sim::roster_settings(scenario_);
   const std::pair<const char*, bool> changed[] = {
-      {"members", sim::roster_settings(scenario_).members > 0},
+      {"members", roster.named && roster.members > 0},
       {"start_with_highest", config_.election.start_with_highest},
       {"block", config_.block != usual.block},
       {"max_waiting", config_.max_waiting != usual.max_waiting},

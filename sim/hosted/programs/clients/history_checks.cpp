@@ -197,6 +197,9 @@ class HistoryJudge {
     if (scenario_.expect.consistency.empty() && context_.key_type == KeyType::set) {
       doubt({"linearizability"}, "sets have no consistency model by default",
             R"(put "consistency": "linearizable" or "linearizable": false in expect)", false);
+    } else if (operations_.empty()) {
+      for (const std::string& model : judged.models)
+        doubt({rule_of_model(model)}, "no operation was made", "see the other reasons", false);
     } else if (scenario_.expect.consistency.empty() && judged.operations.empty()) {
       doubt({"linearizability"}, "the workload has no registers",
             "use put or append, or set expect.linearizable to false", false);
