@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 
+#include "core/text/to_text.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/rule_table.hpp"
