@@ -7,9 +7,9 @@ std::string_view refusal(const DirectoryConfig& config) {
   if (config.max_neighbours == 0) return "max_neighbours must be above 0; a peer needs one";
   if (config.health_check < Duration(0)) return "health_check must not be negative; 0 turns it off";
   if (config.misses == 0) return "misses must be above 0; 3 is usual";
-  if (config.backoff_low <= Duration(0)) return "backoff must begin above 0; try \"500 ms\"";
+  if (config.backoff_low <= Duration(0)) return "login_backoff must begin above 0; try \"500 ms\"";
   if (config.backoff_high < config.backoff_low)
-    return "the upper end of backoff must not be below its lower end";
+    return "the upper end of login_backoff must not be below its lower end";
   return {};
 }
 

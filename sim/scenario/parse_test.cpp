@@ -271,6 +271,8 @@ TEST_CASE("contradictory workloads and claims are refused") {
   CHECK(
       says(parse_error_of(R"("expect": {"linearizable": true})", "flood"), "flood has no clients"));
   CHECK(says(parse_error_of(R"("workload": {"clients": 1})", "flood"), "flood has no clients"));
+  CHECK(says(parse_error_of(R"("config": {"login_backoff": "0..1 s"})", "flood"),
+             "login_backoff must begin above 0"));
   CHECK(says(parse_error_of(R"("expect": {"sometimes": ["leader_chnged"]})"), "'leader_changed'?"));
   CHECK(says(parse_error_of(R"("expect": {"violates": "log matchin"})"),
              "did you mean 'log matching'?"));

@@ -36,6 +36,8 @@ void read_limits(Reader& config, lamport::Config& lamport) {
   key::read(config, "max_bytes_in_flight", key::size, lamport.max_bytes_in_flight,
             "Largest [window](protocols/message_log.md#catch-up-and-slow-links) towards one node. "
             "An entry counts as its text plus 64 B.");
+  if (lamport.max_bytes_in_flight == 0)
+    config.fail("max_bytes_in_flight must be above 0, or nothing is ever sent; try \"4 MiB\"");
 }
 
 lamport::Config read_log_config(Reader& config, std::uint32_t nodes, bool is_co_hosted) {

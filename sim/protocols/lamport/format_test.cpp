@@ -37,6 +37,7 @@ TEST_CASE("a Lamport log's settings that could not work are refused") {
   CHECK(says(error_of(R"({"heartbeat": "1 s"})"), "heartbeat_timeout must be above heartbeat"));
   CHECK(says(error_of(R"({"mode": "multicast", "heartbeat": "1 s"})"), "unknown key 'heartbeat'"));
   CHECK(says(error_of(R"({"block": 1})"), "block"));
+  CHECK(says(error_of(R"({"max_bytes_in_flight": "0 B"})"), "max_bytes_in_flight must be above 0"));
   CHECK(says(error_of("{}", 101), "at most 100 nodes"));
 }
 
