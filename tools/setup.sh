@@ -137,6 +137,9 @@ failed() {
   else
     tail -n 20 "$log"
   fi | cut -c 1-400 | sed 's/^/  | /' >&2
+  if grep -q 'Killed signal terminated program' "$log"; then
+    complain 'the compiler was killed, probably for lack of memory; free some, and repeat the command to continue'
+  fi
   exit 70
 }
 

@@ -341,6 +341,13 @@ has err "'ninja' '-C' '$repo/build'"
 has err "$repo/build/log/build.log"
 has err 'a.cpp:1: error: no'
 lacks err '| [1/3] fine'
+lacks err 'lack of memory'
+
+name='a killed compiler is explained'
+action ninja 'printf "%s\n" "FAILED: a.cpp.o" "c++: fatal error: Killed signal terminated program cc1plus"; exit 1'
+entry run
+is 'exit code' "$code" 70
+has err 'lack of memory'
 
 name='CMake that fails inside ninja has spoken before ninja says so, and starts afresh'
 action ninja 'printf "%s\n" "CMake Error at x:1" "FAILED: build.ninja" \
