@@ -8,7 +8,9 @@
                            'in into is it make me mean means must my need of on or our out should so that the there ' +
                            'this to use want way we what when where which who why will with you').split(' '));
   // Readers and the manual often have different words for one thing. A synonym counts less than the word itself.
-  const SYNONYMS = ['packet message', 'node member machine server replica', 'dead failed crashed', 'kill crash',
+  const SYNONYMS = ['packet message', 'node member machine server replica', 'dead die failed crashed broken',
+    'kill crash', 'code status', 'gone lost', 'restart reboot', 'upgrade update', 'partition netsplit isolate',
+    'disk drive volume', 'leader master primary', 'quorum majority', 'stop shutdown', 'slow straggler',
     'region datacenter datacentre site zone', 'plot graph figure chart', 'bug finding violation failure',
     'ignore suppress skip exclude', 'reproduce repeat replay rerun', 'shrink minimise minimize reduce', 'core cpu job',
     'memory ram', 'token password credential secret', 'renew rotate', 'remove delete', 'tls https ssl encrypt',
