@@ -16,7 +16,7 @@
     'memory ram', 'token password credential secret', 'renew rotate', 'remove delete', 'tls https ssl encrypt',
     'loss lose drop', 'latency delay', 'skew drift', 'downgrade rollback', 'byzantine malicious traitor',
     'check invariant assertion property', 'setting configuration config option parameter', 'largest maximum max',
-    'disable off', 'folder directory', 'address ip', 'licence license',
+    'disable off', 'folder directory', 'address ip', 'licence license', 'encrypt encryption',
     'analyse analyze', 'colour color'].map((group) => group.split(' '));
   const SYNONYM_WEIGHT = 0.6;
   const escaped = (text) => text.replace(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
