@@ -17,7 +17,7 @@
     'loss lose drop', 'latency delay', 'skew drift', 'downgrade rollback', 'byzantine malicious traitor',
     'check invariant assertion property', 'setting configuration config option parameter', 'largest maximum max',
     'disable off', 'folder directory', 'address ip', 'licence license', 'encrypt encryption',
-    'analyse analyze', 'colour color'].map((group) => group.split(' '));
+    'analyse analyze', 'cpu processor', 'colour color'].map((group) => group.split(' '));
   const SYNONYM_WEIGHT = 0.6;
   const escaped = (text) => text.replace(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
   const wordsOf = (text) => text.toLowerCase().match(/[a-z\d_]+/g) || [];
