@@ -5,6 +5,7 @@ import os
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 REFUSED = {
@@ -38,7 +39,7 @@ def main():
                           ("lockstep", "something else")):
             failures.append((name, wrong_with(new(name, "--python", "--outside", own), why, folder)))
         made = new("token_bus", "--outside", own)
-        text = "".join(open(os.path.join(own, name), encoding="utf-8").read() for name in os.listdir(own))
+        text = "".join(file.read_text(encoding="utf-8") for file in Path(own).rglob("*") if file.is_file())
         if made.returncode or "class TokenBus {" not in text or "ring_election" in text or "RingElection" in text:
             failures.append(("token_bus", f"names inside do not follow it: {made.stderr}"))
         if '#include "core/' in text or '#include "sim/' in text:
