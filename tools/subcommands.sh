@@ -21,6 +21,7 @@ help() {
     printf '%s  %s %s%*s%s\n' "$heading" "$own_name" "$usage" $((19 - ${#ascii})) '' "$summary"
     heading=''
   done
+  printf '\n%s --version prints the version.' "$own_name"
   printf '\n%s SUBCOMMAND --help lists the options of a subcommand.' "$own_name"
   help_footer
 }

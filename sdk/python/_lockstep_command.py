@@ -60,7 +60,8 @@ def help_text(rows: list[Row]) -> str:
             text += f"{heading}  lockstep {f'{row.name} {row.arguments}':<19}{row.summary}\n"
             heading = ""
     _, flag, rest = subprocess.check_output([SIMULATOR, "--help"], encoding="utf-8").partition("  --completion")
-    return f"{text}\nlockstep SUBCOMMAND --help lists the options of a subcommand.\n\n{flag}{rest}"
+    return (f"{text}\nlockstep --version prints the version."
+            f"\nlockstep SUBCOMMAND --help lists the options of a subcommand.\n\n{flag}{rest}")
 
 
 def with_included_scenarios(words: list[str]) -> list[str]:

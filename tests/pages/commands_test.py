@@ -161,9 +161,14 @@ def help_of(program, *words):
         # The tests do not build it. Where it is built, the test `cli` holds this page to its --help.
         page = (ROOT / "docs/reference/commands.md").read_text(encoding="utf-8")
         return page.partition("### bench node")[2].split("\n#")[0]
-    script = ROOT / "tools" / f"{'/'.join(words)}.py"  # ./lockstep hands some benches to a script
-    command = [ROOT / "lockstep" if script.exists() else program, *words]
-    return subprocess.run([*command, "--help"], capture_output=True, text=True, timeout=20).stdout
+    table = (ROOT / "tools/subcommands.txt").read_text(encoding="utf-8")
+    launcher = ROOT / "lockstep"
+    if not words and pathlib.Path(program).name == "lockstep":
+        commands = [launcher, program]
+    else:  # ./lockstep hands some benches to a script
+        commands = [launcher if re.search(rf"^{' '.join(words)} +\|.*\| tool ", table, re.M) else program]
+    return "".join(subprocess.run([command, *words, "--help"], capture_output=True, text=True, timeout=20).stdout
+                   for command in commands)
 
 
 def check_options(checks, program, page):
