@@ -97,7 +97,7 @@ def check_rows(checks, scratch, program):
                          "last_coordinator_ms": [1302.0]})
     messages, took = bully_messages.rows({"n8": runs})
     checks.equal((messages.within, took.within), (False, True), "one message too many is off")
-    text = reproduce.section("x", bully_messages, [messages, took])
+    text = reproduce.section(bully_messages, [messages, took], [])
     checks.that("1 outside of their limits" in text and "| **no** |" in text, "and stands out")
     for value, shown in ((0, "0"), (0.000592, "0.000592"), (141.26, "141.3"), (65279, "65279"), (287, "287"),
                          (0.55631, "0.5563"), (7.123, "7.123")):

@@ -222,7 +222,9 @@ def shrinking(cases: Cases) -> None:
     shrunk = cases.command("shrink", "large.json", "--jobs", 1, "--json").json()
     left = json.loads((cases.folder / shrunk["file"]).read_text())["faults"]
     cases.equal(["upgrade" in fault for fault in left], [True], "the shrinker leaves only the upgrade", left)
-    cases.that("1 fault" in shrunk["size"] and "request" not in shrunk["size"], "which counts as a fault", shrunk)
+    again = cases.command("shrink", shrunk["file"], "--jobs", 1)
+    size = again.out.partition("after:")[2].partition("\n")[0]
+    cases.that("1 fault" in size and "request" not in size, "which counts as a fault", again)
 
 
 if __name__ == "__main__":
