@@ -520,9 +520,10 @@ set_tests_properties(dashboard.election PROPERTIES RUN_SERIAL ON)
 
 # Tests that follow the manual. Some of its commands measure real processes or stop at a time limit.
 simulator_test(pages.commands full pages/commands_test.py ALONE TIMEOUT 1200 BUILDS programs
-               PACKAGES pages parallel plot pytest report)
-lockstep_test(outside full ALONE TIMEOUT 1800 BUILDS programs PACKAGES pages RUN outside/follow.py)
+               PACKAGES docs pages parallel plot pytest report)
+lockstep_test(outside full ALONE TIMEOUT 1800 BUILDS programs PACKAGES docs pages RUN outside/follow.py)
 lockstep_test(released.projects full CORES 2 TIMEOUT 1200 BUILDS programs PACKAGES go pytest
               RUN released/projects_test.py ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER})
-lockstep_test(packages default ALONE TIMEOUT 900 BUILDS programs PACKAGES package RUN deploy/packages_test.py check_packages)
+lockstep_test(packages default ALONE TIMEOUT 900 BUILDS programs PACKAGES docs package
+              RUN deploy/packages_test.py check_packages)
 lockstep_test(packages.fetch_content full CORES 2 TIMEOUT 900 RUN deploy/packages_test.py check_fetch_content)
