@@ -71,7 +71,8 @@ Hold fail_sync(const Fault& fault, FaultInjector& faults, const std::vector<Endp
         faults.end_after(*lasts, restart_held, {.condition = &condition::down, .who = {node}});
     });
   }
-  return next_write(faults, "fail_sync", "fails", condition::down, who[0]);
+  faults.tell("fail_sync", "the next sync of " + faults.names({who[0]}) + " fails", who[0]);
+  return {.condition = &condition::down, .who = who[0]};
 }
 
 // A server's disk has files in place of records (server_specs.hpp).
