@@ -127,6 +127,16 @@ def check_retried_read(checks, program):
         checks.equal(control.code, 0, "etcd: no read is stale if the retry does not arrive", control)
 
 
+def check_spoiled_lock_file(checks, program):
+    def run(*flags):
+        return program.run("run", ROOT / "tests/programs/postgresql_spoiled_lock_file.json", "--fabric", "loop",
+                           "--no-write", *flags, limit=LIMIT_SECONDS)
+    plain = run("--set", "config.command=postgres -D data --config_file=/node/postgresql.conf")
+    checks.that(plain.code == 1 and "bogus data in lock file" in plain.out, "PostgreSQL refuses its lock file", plain)
+    example = run()
+    checks.that(example.code == 0 and "could not write lock file" in example.out, "the example removes it", example)
+
+
 def main():
     program, checks = program_from_arguments(__doc__), Checks()
     os.environ.setdefault("LOCKSTEP_PACKAGES", str(pathlib.Path(program.path).with_name("servers")))
@@ -145,6 +155,8 @@ def main():
             (check_finding if case.rules else check_control)(checks, program, case, name)
     if not sys.argv[2:] or "etcd" in sys.argv[2:]:
         check_retried_read(checks, program)
+    if not sys.argv[2:] or "postgresql" in sys.argv[2:]:
+        check_spoiled_lock_file(checks, program)
     return checks.finish()
 
 
