@@ -16,6 +16,7 @@
 #include "sim/program/common/own_command.hpp"
 #include "sim/program/common/progress_log.hpp"
 #include "sim/program/common/unused_flags.hpp"
+#include "sim/program/common/whole_files.hpp"
 #include "sim/program/fuzz/campaign.hpp"
 #include "sim/program/fuzz/campaign_remarks.hpp"
 #include "sim/program/fuzz/code/code_coverage.hpp"

@@ -7,6 +7,7 @@
 
 #include "sim/scenario/target.hpp"
 #include "sim/search/guided/probes.hpp"
+#include "sim/world/random_faults/draw_treason.hpp"
 
 namespace lockstep::sim::guided {
 namespace {
