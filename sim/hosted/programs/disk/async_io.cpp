@@ -120,7 +120,8 @@ long refusal_of_request(supervisor::Call& call, const iocb& request) {
     const bool is_stored = S_ISREG(file->status.st_mode) || S_ISDIR(file->status.st_mode);
     return has_range || !is_stored ? -EINVAL : 0;
   }
-  if (!transfers && request.aio_lio_opcode != IOCB_CMD_POLL) return -EINVAL;
+  constexpr std::uint16_t poll_opcode = 5;  // IOCB_CMD_POLL, which older kernel headers lack
+  if (!transfers && request.aio_lio_opcode != poll_opcode) return -EINVAL;
   if (transfers && (request.aio_rw_flags & ~known_flags) != 0) return -EOPNOTSUPP;
   if (transfers && (flags & O_ACCMODE) == (request_reads(request) ? O_WRONLY : O_RDONLY))
     return -EBADF;
