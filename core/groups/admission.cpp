@@ -188,7 +188,8 @@ Admission::Members Admission::groups_to_ask(const Context& context, AccountId id
   if (context.level < raft::redundancy_level) return members_;
   const auto* const scope =
       accounts_.at(id).limits.store == 0 ? scopes_.ranges.find(id.second) : nullptr;
-  const std::set<GroupId> holders = scope != nullptr ? holders_of(map_, *scope) : holders_of(map_);
+  const std::vector<KeyRange> all_keys{KeyRange{}};
+  const std::set<GroupId> holders = holders_of(map_, scope != nullptr ? *scope : all_keys);
   Members asked;
   for (const auto& [group, nodes] : members_) {
     if (group == id.first || holders.contains(group)) asked.insert(group, nodes);

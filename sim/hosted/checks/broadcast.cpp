@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
 
 #include "core/text/to_text.hpp"
 #include "sim/check/state_key.hpp"
@@ -32,8 +33,8 @@ class BroadcastMonitor final : public NoticeMonitor {
     if (uniform_ && !liveness) declared.fail("checks 'uniform' only with 'liveness'; set both");
     const JsonTree* orders = declared.take("order");
     if (orders == nullptr) return;
-    for (const JsonTree& order :
-         orders->kind == JsonTree::Kind::list ? orders->items : std::vector{*orders}) {
+    const bool is_list = orders->kind == JsonTree::Kind::list;
+    for (const JsonTree& order : is_list ? std::span(orders->items) : std::span(orders, 1)) {
       if (order.scalar != "fifo" && order.scalar != "causal" && order.scalar != "total")
         declared.fail("needs fifo, causal or total as 'order', not " + order.dump());
       (order.scalar == "total" ? total_ : fifo_) = true;

@@ -89,8 +89,9 @@ Destination read_destination(Reader& request, const Scenario& scenario) {
 
 Json opening(const Scenario& scenario) {
   Json answer = page_choices(scenario);
-  answer["key"] = has_schedule(scenario) ? "schedule" : "edits";
-  answer["list"] = Json::parse(scenario.resolved).value(answer["key"], Json::array());
+  const std::string key = has_schedule(scenario) ? "schedule" : "edits";
+  answer["key"] = key;
+  answer["list"] = Json::parse(scenario.resolved).value(key, Json::array());
   return answer;
 }
 
