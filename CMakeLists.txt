@@ -1,6 +1,10 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 # The version of the programs, the packages and the results. CONTRIBUTING.md says how to raise it.
 project(lockstep VERSION 0.4.0 LANGUAGES CXX)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "Lockstep needs GCC 16 or later, but ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}. "
+                      "docs/how-to/install.md says how to get it.")
+endif()
 
 option(LOCKSTEP_CORE_ONLY "Build only Lockstep::core, which needs no library" OFF)
 option(LOCKSTEP_SIMGRID "Build the SimGrid fabric" ON)
@@ -20,9 +24,10 @@ endif()
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG")
 # The assertions of libraries are off, because an ordinary timeout violates one in Beast 1.74. check() is always on.
 set(CMAKE_CXX_FLAGS_SANITIZED "-Og -g1 -fno-omit-frame-pointer -fno-sanitize-recover=all -DNDEBUG -D_GLIBCXX_ASSERTIONS")
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # scanning would switch off the unity build
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 include(tools/cmake/compiler_memory.cmake)
 if(SKBUILD AND PROJECT_IS_TOP_LEVEL)
@@ -36,12 +41,12 @@ include(tools/cmake/LockstepProtocol.cmake)
 # Every target builds with the same warnings, and with nothing that could let two builds compute different numbers or
 # say of a failed check where this machine keeps its sources.
 add_library(lockstep_flags INTERFACE)
+# The installed headers stay valid C++20, so that a user's project can keep its standard.
 target_compile_features(lockstep_flags INTERFACE cxx_std_20)
 set(ours -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # g++ 12 sees overlapping copies in plain string concatenation (GCC bug 105651), and uninitialised
-  # memory in optionals that hold nothing (GCC bug 80635).
-  list(APPEND ours -Wno-restrict -Wno-maybe-uninitialized)
+  # g++ sees uninitialised memory in optionals that hold nothing (GCC bug 80635).
+  list(APPEND ours -Wno-maybe-uninitialized)
   if(LOCKSTEP_UNITY)
     list(APPEND ours ${collector_flags})
   endif()
@@ -50,6 +55,10 @@ if(PROJECT_IS_TOP_LEVEL)
   set(warnings -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror=switch)
 endif()
 target_compile_options(lockstep_flags INTERFACE "$<BUILD_INTERFACE:${warnings}>" -ffp-contract=off "$<BUILD_INTERFACE:${ours}>")
+# Debian 12's C++ runtime is too old. The packages bring the compiler's (tools/packaging/debian/rules), and a program
+# finds it there, even after it was copied to another host.
+set(runtime /usr/lib/lockstep/runtime/$<CXX_COMPILER_VERSION>)
+target_link_options(lockstep_flags INTERFACE "LINKER:-rpath,${runtime}/lockstep:${runtime}/lockstep-node")
 write_forwarding_headers(${PROJECT_BINARY_DIR}/include)
 target_include_directories(lockstep_flags INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
                                                     $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/include>

@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154  # root and system_path come from the script that sources this
-# Set-up for the tests that open pages in a browser: Debian's Chromium, Node.js where there is none,
+# Set-up for the tests that open pages in a browser: Debian's Chromium, Node.js,
 # and playwright-core in build/browser. Sourced by tools/test.sh.
 
-readonly playwright_core=1.64.1  # of the npm registry
+readonly playwright_core=1.66.1  # of the npm registry
 readonly modules=$root/build/browser
 
 has() { PATH="$system_path:$PATH" command -v "$1" >/dev/null; }
@@ -19,6 +19,6 @@ install_playwright() {
 
 install_browser() {
   has chromium || has chromium-browser || has google-chrome || install_packages browser
-  { has node && has npm; } || install_packages browser-node
+  install_node
   install_playwright
 }

@@ -20,7 +20,7 @@ folders=("$root/build")
 if is_users_build; then folders=("$root/build-determinism-gxx-release"); fi
 
 build_all() {
-  local name folder unity
+  local name folder unity gcc options
   take_lock
   install_packages build
   install_packages determinism
@@ -32,7 +32,12 @@ build_all() {
     # One build compiles every file by itself, which shows that each includes what it uses.
     unity=ON
     [[ $name != 'clang++ Debug' ]] || unity=OFF
-    build "$folder" lockstep -DCMAKE_BUILD_TYPE="$type" -DCMAKE_CXX_COMPILER="$compiler" \
+    options=(-DCMAKE_CXX_COMPILER="${compiler/clang++/clang++-22}")
+    if [[ $compiler == clang++ ]]; then  # by itself, it would take the standard library of Debian's older GCC
+      gcc=$(dirname -- "$("${build_env[@]}" g++ -print-libgcc-file-name)")
+      options+=(-DCMAKE_CXX_FLAGS="--gcc-install-dir=${gcc@Q}" -DCMAKE_EXE_LINKER_FLAGS="-Wl,-rpath,${gcc@Q}")
+    fi
+    build "$folder" lockstep -DCMAKE_BUILD_TYPE="$type" "${options[@]}" \
       -DCMAKE_CXX_FLAGS_DEBUG=-O0 -DLOCKSTEP_TESTS=OFF -DLOCKSTEP_NODE=OFF -DLOCKSTEP_UNITY="$unity"
   done
   release_lock

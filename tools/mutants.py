@@ -178,11 +178,12 @@ class Workshop:
     def configure(self):
         mirror(ROOT, self.tree, tracked())
         if not (self.build / "build.ninja").exists():
+            path = f"{ROOT}/build/toolchain/bin:{os.environ['PATH']}"  # see tools/toolchain.sh
             subprocess.run(["cmake", "-S", str(self.tree), "-B", str(self.build), "-G", "Ninja",
                             "-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_CXX_COMPILER=g++",
                             "-DLOCKSTEP_TESTS=OFF", "-DLOCKSTEP_NODE=OFF", "-DLOCKSTEP_SIMGRID=OFF",
                             "-DLOCKSTEP_CORE_BY_FILE=ON"],
-                           check=True, stdout=subprocess.DEVNULL)
+                           check=True, stdout=subprocess.DEVNULL, env=os.environ | {"PATH": path})
 
     def prepare(self, protocols):
         if self.plain.exists():

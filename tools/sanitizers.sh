@@ -63,7 +63,7 @@ export ASAN_OPTIONS=detect_stack_use_after_return=1:strict_string_checks=1:log_p
 export UBSAN_OPTIONS=print_stacktrace=1:log_path=$reports
 export TSAN_OPTIONS=halt_on_error=1:second_deadlock_stack=1:log_path=$reports
 [[ -z ${NO_COLOR:-} ]] || export CLICOLOR=0
-# The thread sanitizer of g++ 12 wants its memory where kernels that randomize much do not leave it.
+# The thread sanitizer wants its memory where kernels that randomize much do not leave it.
 fixed_addresses=()
 if setarch "$(uname -m)" -R true 2>/dev/null; then fixed_addresses=(setarch "$(uname -m)" -R); fi
 

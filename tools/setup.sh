@@ -6,15 +6,18 @@
 # The system's tools come before others of the same name (conda's, pyenv's), and nothing the caller
 # exported for other builds reaches this one. A test puts stubs in LOCKSTEP_SYSTEM_PATH.
 readonly logs=$root/build/log
-readonly system_path=${LOCKSTEP_SYSTEM_PATH-/usr/sbin:/usr/bin:/sbin:/bin}
+readonly toolchain=$root/build/toolchain
+readonly system_path=${LOCKSTEP_SYSTEM_PATH-/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin}
 build_env=(env)
 for name in ${!CMAKE@} ${!CTEST@} CC CXX CPPFLAGS CFLAGS CXXFLAGS LDFLAGS CPATH C_INCLUDE_PATH \
   CPLUS_INCLUDE_PATH LIBRARY_PATH COMPILER_PATH GCC_EXEC_PREFIX DEPENDENCIES_OUTPUT DESTDIR \
   MAKEFLAGS CLICOLOR_FORCE; do
   build_env+=(-u "$name")
 done
-build_env+=(PATH="$system_path:$PATH" 'NINJA_STATUS=[%f/%t] ')
+build_env+=(PATH="$toolchain/bin:$system_path:$PATH" 'NINJA_STATUS=[%f/%t] ')
 [[ -v CCACHE_DIR || -w ${HOME:-} ]] || build_env+=(CCACHE_DIR="$root/build/ccache")
+# shellcheck source=tools/toolchain.sh
+source "$root/tools/toolchain.sh"
 
 complain() { printf 'lockstep: %s\n' "$*" >&2; }
 
@@ -250,14 +253,16 @@ build() {
     return
   fi
   local configure=(cmake --fresh -S "$root" -B "$folder" -G Ninja "$@")
+  local inputs="${configure[*]} $gcc_version $cmake_version"
   # A stamp of another checkout or of other options is as good as none. An empty stamp only marks the folder as ours.
-  if [[ ! -e $stamp || $(<"$stamp") != "${configure[*]}" ]]; then
+  if [[ ! -e $stamp || $(<"$stamp") != "$inputs" ]]; then
+    install_compilers
     mkdir -p -- "$folder" && : >"$stamp"
     run_step plain "configuring$where" "configure$suffix" "${build_env[@]}" "${configure[@]}" || {
       rm -f -- "$root"/build/.packages-*
       failed "configuring$where" "configure$suffix" "${configure[*]@Q}"
     }
-    printf '%s' "${configure[*]}" >"$stamp"
+    printf '%s' "$inputs" >"$stamp"
   fi
   local make=(ninja -C "$folder" -j "$(build_jobs "$folder")" "${targets[@]}")
   planned_work=$(work_ahead "$folder" "${targets[@]}")
@@ -292,6 +297,7 @@ release_lock() {
 set_up_packages() {
   take_lock
   install_packages "$1"
+  [[ $1 != build ]] || install_compilers
   release_lock
 }
 

@@ -12,9 +12,13 @@ jobs:
       # memory addresses. Docker refuses both by default.
       options: --init --cap-add SYS_PTRACE --security-opt seccomp=unconfined
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0  # the release tests read earlier commits
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@v3  # with which ./lockstep installs GCC and CMake
+        with:
+          init-shell: none
+          micromamba-binary-path: /usr/local/bin/micromamba
       - run: .ci/run

@@ -76,7 +76,7 @@ MISTAKES = {
 def main():
     cases = [*CORRECT, *MISTAKES.values()]
     source = PRELUDE + "".join(f"namespace case{i} {{ {case} }}\n" for i, case in enumerate(cases))
-    output = subprocess.run([sys.argv[1], "-std=c++20", f"-I{ROOT}", "-fsyntax-only", "-x", "c++", "-"],
+    output = subprocess.run([sys.argv[1], "-std=c++23", f"-I{ROOT}", "-fsyntax-only", "-x", "c++", "-"],
                             input=source, capture_output=True, text=True).stderr
     errors = [line for line in output.splitlines() if " error: " in line]
     missing = [text for text in MISTAKES if not any(text in error for error in errors)]

@@ -110,6 +110,8 @@ def check_arm64(folder):
     if platform.machine() != "x86_64":
         raise LeftOut("it is for amd64; on arm64 the other trials show it")
     need("aarch64-linux-gnu-g++", "qemu-aarch64-static")
+    if int(must("aarch64-linux-gnu-g++", "-dumpversion").split(".")[0]) < 16:
+        raise LeftOut("the cross compiler aarch64-linux-gnu-g++ is older than GCC 16")
     with emulator():
         must(ROOT / "tools/packaging/debian_root.sh", folder / "builder", "--variant=apt", "--architectures=arm64",
              "--skip=check/qemu", timeout=3600)

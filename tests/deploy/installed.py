@@ -14,6 +14,19 @@ def check_lintian(_):
     check(said.returncode == 0, "lintian finds no error", said.stderr)
 
 
+def lend_toolchain(root, folder):
+    """Installs GCC and CMake as ./lockstep does where they are missing, and returns their folder in the root."""
+    need("micromamba")
+    checkout = folder / "checkout"
+    shutil.copytree(ROOT / "tools", checkout / "tools", ignore=shutil.ignore_patterns("__pycache__"))
+    must("env", "LOCKSTEP_SYSTEM_PATH=/usr/bin:/bin", f"root={checkout}", "bash", "-c",
+         'source "$root/tools/setup.sh"; take_lock; install_compilers')
+    inner = root / checkout.relative_to("/")
+    inner.mkdir(parents=True)
+    must("mount", "--bind", checkout, inner)
+    return checkout / "build/toolchain/bin"
+
+
 def check_bare_root(folder):
     root = folder / "root"
     must(ROOT / "tools/packaging/debian_root.sh", root, "--variant=apt", timeout=1800)
@@ -32,9 +45,11 @@ def check_bare_root(folder):
           "the demo runs, and its results lie below the current folder", said[-1500:])
     check("verdict: pass" in inside("lockstep run scenarios/raft/leader_partitioned.json --on processes"),
           "a story runs on real nodes")
-    inside("apt-get install -y cmake make g++ doctest-dev man-db")
+    inside("apt-get install -y libc6-dev make doctest-dev man-db")
+    tools = lend_toolchain(root, folder)
     check("--servers" in inside("man lockstepctl") and "--seeds" in inside("man lockstep"), "the manual pages open")
-    built = inside("lockstep new my_ring; cd my_ring; cmake -S . -B build; cmake --build build -j2\n"
+    built = inside(f"PATH={tools}:$PATH\n"
+                   "lockstep new my_ring; cd my_ring; cmake -S . -B build; cmake --build build -j2\n"
                    "build/lockstep run first.json; build/lockstep run first.json --on processes")
     check(built.count("verdict: pass") == 2, "a protocol of one's own builds with lockstep-dev", built[-1500:])
 

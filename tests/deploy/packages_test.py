@@ -73,7 +73,7 @@ def check_fetch_content(folder):
     """As docs/how-to/install.md has it."""
     lines = re.search(r"```cmake\n(.*?)```", (ROOT / "docs/how-to/install.md").read_text(), re.S)[1]
     (folder / "CMakeLists.txt").write_text(
-        f"cmake_minimum_required(VERSION 3.25)\nproject(mine CXX)\nadd_executable(mine main.cpp)\n{lines}")
+        f"cmake_minimum_required(VERSION 4.4)\nproject(mine CXX)\nadd_executable(mine main.cpp)\n{lines}")
     (folder / "main.cpp").write_text(PROGRAM)
     commit = must("git", "-C", ROOT, "rev-parse", "HEAD").strip()
     must("cmake", "-S", folder, "-B", folder / "build", "-G", "Ninja", f"-DLOCKSTEP_URL=file://{ROOT}",

@@ -265,7 +265,7 @@ for case in 'Unix Makefiles:make' 'Ninja:ninja'; do
   fresh "a build that the user configured for ${case%:*} is kept"
   rm "$stubs"/{cmake,ninja}
   cat >"$repo/CMakeLists.txt" <<'CMAKE'
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(stand_in NONE)
 add_subdirectory(tools)
 file(WRITE ${CMAKE_BINARY_DIR}/tests.txt "cli:quick:lockstep:\n")
@@ -290,9 +290,40 @@ CMAKE
   has calls 'cmake --fresh'
 done
 
+fresh 'an old compiler is refused where nothing can replace it'
+action g++.version 'g++ (Debian 12.2.0-14) 12.2.0'
+entry run
+is 'exit code' "$code" 70
+has err 'needs g++ 16 or later, but found 12.2.0'
+lacks calls 'cmake --fresh'
+
+name='micromamba replaces only the tools that are too old'
+action micromamba.version 2.9.0
+action micromamba 'mkdir -p "${@: -2:1}"'
+entry run
+is 'exit code' "$code" 0
+has calls "--channel conda-forge --prefix $repo/build/toolchain/g++ gxx_impl_linux-"
+lacks calls 'cmake=4.4'
+[[ -x $repo/build/toolchain/bin/g++ ]] || problem 'there is no g++'
+
+fresh 'a failed installation of CMake ends the set-up'
+action cmake.version 'cmake version 4.3.9'
+action micromamba.version 2.9.0
+action micromamba 'echo "no network"; exit 1'
+entry run
+is 'exit code' "$code" 70
+has err 'failed: installing cmake 4.4'
+has err 'no network'
+
+fresh 'later versions are accepted'
+action cmake.version 'cmake version 4.10.0'
+action g++.version 'g++ (GCC) 17.1.0'
+entry run
+is 'exit code' "$code" 0
+
 fresh 'only what is missing is installed'
 action dpkg-query 'for package in "${@:4}"; do
-  case $package in cmake) ;; g++) echo "g++ half-configured" ;; *) echo "$package installed" ;; esac
+  case $package in ccache) ;; zstd) echo "zstd half-configured" ;; *) echo "$package installed" ;; esac
 done'
 # The stub of sudo runs what it is given, so this holds for root and for others alike.
 action sudo 'if [[ $1 == env ]]; then shift; env "$@"; fi'
@@ -300,7 +331,7 @@ entry run
 is 'exit code' "$code" 0
 has calls 'dpkg --configure -a'
 has calls 'apt-get -q -o DPkg::Lock::Timeout=300 update'
-has calls 'install -y --fix-broken --no-install-recommends cmake g++'
+has calls 'install -y --fix-broken --no-install-recommends ccache zstd'
 
 name='a failed installation'
 rm -rf "$repo/build"
@@ -308,7 +339,7 @@ action apt-get '[[ $* == *update ]] || { echo "E: no space left"; exit 100; }'
 entry run
 is 'exit code' "$code" 70
 has err 'failed: installing packages'
-has err "command: apt-get install -y --fix-broken --no-install-recommends cmake g++"
+has err "command: apt-get install -y --fix-broken --no-install-recommends ccache zstd"
 has err "$repo/build/log/apt-install.log"
 has err 'E: no space left'
 lacks calls 'cmake --fresh'
@@ -328,7 +359,7 @@ if ((EUID == 0)) && command -v setpriv >/dev/null; then
     --clear-groups "$repo/lockstep" run >"$folder/out" 2>"$folder/err" </dev/null
   code=$?
   is 'exit code' "$code" 70
-  has err 'install them as root (apt-get install ccache cmake doctest-dev g++ '
+  has err 'install them as root (apt-get install ccache doctest-dev libboost-dev '
   lacks calls 'apt-get'
 fi
 

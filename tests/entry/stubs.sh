@@ -24,18 +24,22 @@ fresh() {
   rm -rf -- "$repo" "$actions" "$stubs"
   mkdir -p "$repo/tools" "$actions" "$stubs"
   cp "$source_root/lockstep" "$repo/"
-  cp "$source_root"/tools/{subcommands.sh,subcommands.txt,setup.sh,memory_limit.sh,test.sh,test_records.py,determinism.sh,browser.sh,sanitizers.sh,packages.txt} "$repo/tools/"
+  cp "$source_root"/tools/{subcommands.sh,subcommands.txt,setup.sh,toolchain.sh,memory_limit.sh,test.sh,test_records.py,determinism.sh,browser.sh,sanitizers.sh,packages.txt} "$repo/tools/"
   cat >"$stubs/stub" <<'STUB'
 #!/usr/bin/env bash
 tool=${0##*/}
+if [[ $* == --version ]]; then exec cat "$ACTIONS/$tool.version"; fi
 printf '%s %s\n' "$tool" "$*" >>"$CALLS"
 if [[ -e $ACTIONS/$tool ]]; then source "$ACTIONS/$tool"; fi
 STUB
   chmod +x "$stubs/stub"
   local tool
-  for tool in cmake ninja ctest dpkg dpkg-query apt-get apt-cache sudo g++; do
+  for tool in cmake ninja ctest dpkg dpkg-query apt-get apt-cache sudo g++ micromamba; do
     ln -s stub "$stubs/$tool"
   done
+  action g++.version 'x86_64-conda-linux-gnu-g++ (conda-forge gcc 16.2.0-7) 16.2.0'
+  action cmake.version 'cmake version 4.4.4'
+  action node.version v26.15.1
   action dpkg-query 'for package in "${@:4}"; do echo "$package installed"; done'
   # The program prints each argument in brackets and exits with 7 when told to `fail`.
   action ninja '[[ $5 != -n ]] || exit 0

@@ -18,7 +18,7 @@ cd "$(dirname "$0")/../.."
 
 # The header's path is $1.
 one='printf "#include \"%s\"\n" "$1" |
-  '"$compiler"' -std=c++20 -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror \
+  '"$compiler"' -std=c++23 -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror \
     -ffp-contract=off -I. -x c++ -fsyntax-only - ||
   { echo "$1: does not compile alone: include what it uses" >&2; exit 1; }'
 

@@ -12,6 +12,7 @@ What the tools look for stands in .clang-format, .clang-tidy and setup.cfg.
 Exit code: 0 nothing found, 1 something found, 77 nothing found but a tool is missing.
 """
 
+import functools
 import os
 import re
 import shutil
@@ -26,6 +27,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 EXEMPT = os.path.join(ROOT, "tests", "lint", "exempt.txt")
 CPP = (".cpp", ".hpp", ".ipp")
 FORMAT_VERSION = 14
+CLANG_TIDY = "clang-tidy-22"
 # When one of these changes, a file that passed before may fail now.
 SETTINGS = {".clang-format", ".clang-tidy", "setup.cfg", "tests/lint/exempt.txt", "tests/lint/lint.py"}
 
@@ -91,14 +93,20 @@ def has_main(path):
         return re.search(r"^int main\(|_WITH_MAIN", file.read(), re.MULTILINE) is not None
 
 
+@functools.cache
+def gcc_folder():
+    """By itself, clang would take the standard library of Debian's older GCC."""
+    return os.path.dirname(subprocess.check_output(["g++", "-print-libgcc-file-name"], text=True))
+
+
 def tidy_together(paths, scratch):
     """One call of clang-tidy for the files of a folder: what they include is parsed once, as in the build."""
     unit = os.path.join(scratch, paths[0].replace("/", "_") + ".cpp")
     with open(unit, "w", encoding="utf-8") as file:
         file.writelines(f'#include "{os.path.join(ROOT, path)}"\n' for path in paths)
     only = ",".join(f'{{"name":"/{path.replace("../", "")}"}}' for path in paths)
-    return ["clang-tidy", "--quiet", "--config-file=.clang-tidy", f"--line-filter=[{only}]", unit,
-            "--", "-std=c++20", f"-I{ROOT}", f"-I{ROOT}/tools/new"]
+    return [CLANG_TIDY, "--quiet", "--config-file=.clang-tidy", f"--line-filter=[{only}]", unit,
+            "--", "-std=c++23", f"--gcc-install-dir={gcc_folder()}", f"-I{ROOT}", f"-I{ROOT}/tools/new"]
 
 
 def units(paths):

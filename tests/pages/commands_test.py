@@ -40,7 +40,8 @@ OTHER_WORDS = ("demo", "test", "plot", "reproduce", "study", "mutants", "new", "
                "agenda", "wheel", "serve", "saturate", "library", "cluster", "evaluate", "docs")
 # The set-up's tools: all is built, and what is not installed stays so. `./lockstep test` selects its tests but
 # runs none, because this script is one of them.
-TOOLS = {"cmake": "", "ctest": "", "ninja": "", "dpkg": "", "sudo": 'exec "$@"',
+TOOLS = {"cmake": f'[[ $* != --version ]] || exec "{shutil.which("cmake")}" --version',
+         "g++": f'exec "{shutil.which("g++")}" "$@"', "ctest": "", "ninja": "", "dpkg": "", "sudo": 'exec "$@"',
          "apt-get": '[[ $* != *" install "* ]] || { printf "%s\\n" "${@: -1}" >>"$NOTES/missing"; exit 1; }'}
 SPACE = ["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
          "--propagation", "private"]

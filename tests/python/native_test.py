@@ -128,7 +128,7 @@ class Sanitized(Twins):
     def test_odd_values_give_the_same_answers(self):
         sources = sorted(ROOT.glob("sim/hosted/child/native/*.cpp"))
         self.write("all.cpp", "".join(f'#include "{source}"\n' for source in sources))
-        subprocess.run(["g++", "-std=c++20", "-g1", "-shared", "-fPIC", "-fsanitize=address,undefined",
+        subprocess.run(["g++", "-std=c++23", "-g1", "-shared", "-fPIC", "-fsanitize=address,undefined",
                         "-fno-sanitize-recover=all", "-D_GLIBCXX_ASSERTIONS", f"-I{ROOT}",
                         f"-I{sysconfig.get_path('include')}", "all.cpp", "-o", "module.so"],
                        cwd=self.folder, check=True)

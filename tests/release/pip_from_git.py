@@ -27,7 +27,7 @@ def main(commit):
     with tempfile.TemporaryDirectory() as name:
         folder = pathlib.Path(name)
         subprocess.run([python, "-m", "venv", "--system-site-packages", folder / "venv"], check=True)
-        os.environ["PATH"] = f"{folder}/venv/bin:/usr/bin:/bin"
+        os.environ["PATH"] = f"{folder}/venv/bin:{ROOT}/build/toolchain/bin:/usr/local/bin:/usr/bin:/bin"
         subprocess.run(["pip", "install", "--no-index", "--no-build-isolation", "--no-cache-dir",
                         f"git+{ROOT.as_uri()}@{commit}"], cwd=folder, check=True)
         program = Program(folder / "venv/bin/lockstep")

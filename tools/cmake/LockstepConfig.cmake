@@ -1,4 +1,8 @@
 # What find_package(Lockstep) reads: Lockstep::program is the program `lockstep` as a library.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(WARNING "Lockstep's libraries need the C++ runtime of GCC 16, so linking with ${CMAKE_CXX_COMPILER} "
+                  "(${CMAKE_CXX_COMPILER_VERSION}) may fail. See \"Install Lockstep\" in the manual.")
+endif()
 include(CMakeFindDependencyMacro)
 find_dependency(nlohmann_json)
 find_dependency(fmt)

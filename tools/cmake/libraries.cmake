@@ -59,8 +59,13 @@ endfunction()
 
 # For cold code, which waits for people, files or other programs. It compiles in three quarters of the time.
 function(compile_lightly)
+  set(options -O1)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+    # -O2 implies these. Without them, g++ rejects the precompiled headers.
+    list(APPEND options -munroll-only-small-loops -mvzeroupper)
+  endif()
   foreach(target ${ARGN})
-    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
+    target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:${options}>")
   endforeach()
 endfunction()
 

@@ -13,7 +13,8 @@ libraries=$(dpkg-deb --field "$package" Depends | tr , '\n' | awk '$1 ~ /^(lib|z
 # Of coreutils only install stays, with which the Helm chart gives a signing key the mode that the node demands.
 find "$files"/{bin,usr/bin,usr/sbin}/ ! -type d ! -name install -delete
 rm -rf -- "${files:?}"/usr/{libexec/coreutils,share/{info,locale,man}}
-dpkg-deb --fsys-tarfile "$package" | tar -x -C "$files" ./usr/bin ./usr/share/doc/lockstep-node/copyright
+dpkg-deb --fsys-tarfile "$package" | tar -x -C "$files" ./usr/bin ./usr/lib/lockstep/runtime \
+  ./usr/share/doc/lockstep-node/copyright
 find "$files/usr/share/doc" -type f ! -name copyright -delete
 rm -rf -- "${files:?}"/{dev/*,etc/apt,etc/hostname,etc/resolv.conf,var/cache,var/lib/apt,usr/lib/*/gconv}
 echo 'lockstep:x:7000:7000::/var/lib/lockstep:/nonexistent' >"$files/etc/passwd"

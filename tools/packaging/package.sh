@@ -49,6 +49,10 @@ write_copyright() {
   printf '%s\n' 'Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/' '' 'Files: *' \
     "Copyright: $(sed -n 's/^Copyright (c) //p' "$root/LICENSE")" 'License: Expat'
   sed -n '/^Permission/,$p' "$root/LICENSE" | sed 's/^$/./; s/^/ /'
+  printf '%s\n' '' 'Files: usr/lib/lockstep/runtime/*' 'Copyright: Free Software Foundation, Inc.' \
+    'License: GPL-3+ with GCC Runtime Library exception' \
+    ' The runtime libraries of GCC, whose source is at https://gcc.gnu.org. See /usr/share/common-licenses/GPL-3' \
+    ' and https://www.gnu.org/licenses/gcc-exception-3.1.html.'
 }
 
 if [[ -z $quick ]] && is_users_build && [[ $(cached CMAKE_GENERATOR) != Ninja ]]; then

@@ -1,9 +1,6 @@
 # Prepares a build that pip has started. Unlike ./lockstep, pip installs no system packages and ignores the memory.
 
 set(missing "")
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 12)
-  list(APPEND missing "g++ 12 or later, instead of ${CMAKE_CXX_COMPILER_VERSION}")
-endif()
 
 # The function's scope keeps the results from the later calls of find_package.
 function(look_for debian_package name)

@@ -1,5 +1,7 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(ring_election LANGUAGES CXX)
+set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # saves a pass over each file
 if(NOT CMAKE_BUILD_TYPE)
   add_compile_options(-O1)  # compiles quickly, and runs almost as fast as a Release build
 endif()
