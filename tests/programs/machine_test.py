@@ -95,12 +95,13 @@ class Cases:
     def honesty(self):
         answer, lines = self.run(command=python("""
             import ctypes
-            userfaultfd = 323
+            userfaultfd, io_uring_setup = 323, 425
+            ctypes.CDLL(None).syscall(io_uring_setup, 256, ctypes.create_string_buffer(120))
             print(ctypes.CDLL(None).syscall(userfaultfd, 0))
             os.listdir("/sys")
         """))
         self.checks.equal(lines, ["-1"], "an unsupported call fails", answer)
-        for text in ("calls userfaultfd", "opens /sys"):
+        for text in ("calls userfaultfd", "calls io_uring_setup", "opens /sys"):
             self.checks.that(text in answer.out, f"the verdict says '{text}'", answer.out)
         for body, is_reported in (("pass", False), ("count += 1", True)):
             answer, lines = self.run(command=python(f"""

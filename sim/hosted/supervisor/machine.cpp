@@ -17,6 +17,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <filesystem>
 
 namespace lockstep::sim::supervisor {
 namespace {
@@ -55,6 +56,19 @@ constexpr UnsupportedCall unsupported_calls[] = {
     {SYS_request_key, "request_key", ENOSYS},
     {SYS_mincore, "mincore", 0},
 };
+
+// Node.js always asks for a ring to batch its calls of epoll_ctl, and otherwise makes the same
+// calls one by one. Only its optional ring for files has a kernel thread.
+bool is_epoll_ring_of_node(Thread& thread) {
+  if (thread.call.call() != SYS_io_uring_setup) return false;
+  std::error_code gone;
+  const auto program =
+      std::filesystem::read_symlink("/proc/" + std::to_string(thread.id) + "/exe", gone);
+  if (program.filename() != "node") return false;
+  constexpr Address flags_offset = 8;              // in io_uring_params
+  constexpr std::uint32_t with_kernel_thread = 2;  // IORING_SETUP_SQPOLL
+  return (thread.read<std::uint32_t>(thread.argument(1) + flags_offset) & with_kernel_thread) == 0;
+}
 
 bool write_setting(const char* path, const std::string& text) {
   const Descriptor file(open(path, O_WRONLY | O_CLOEXEC));
@@ -156,8 +170,9 @@ void InventedMachine::add_unsupported_calls(CallTable& table) {
         self.jobs().report(std::string("calls ") + name + ", which depends on the host");
         continue;
       }
-      self.jobs().report_refusal(std::string("calls ") + name +
-                                 ", which is not supported and fails");
+      if (!is_epoll_ring_of_node(thread))
+        self.jobs().report_refusal(std::string("calls ") + name +
+                                   ", which is not supported and fails");
       thread.answer(-error);
     }
   };
