@@ -64,7 +64,8 @@ std::string hello(Random& random) {
              .cluster = "blue",
              .from = NodeId(2),
              .to = NodeId(1),
-             .incarnation = 1};
+             .incarnation = 1,
+             .card = {}};
   if (random.below(8) == 0) made.cluster = random_bytes(random, 900);
   if (random.below(8) == 0) made.from = NodeId(static_cast<std::uint32_t>(random.next()));
   if (random.below(8) == 0) made.to = NodeId(static_cast<std::uint32_t>(random.below(4)));

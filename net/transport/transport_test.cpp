@@ -24,7 +24,8 @@ std::string hello_of(std::uint32_t from, std::uint32_t to, std::uint64_t incarna
                                .cluster = "blue",
                                .from = NodeId(from),
                                .to = NodeId(to),
-                               .incarnation = incarnation});
+                               .incarnation = incarnation,
+                               .card = {}});
 }
 
 }  // namespace
@@ -88,7 +89,8 @@ TEST_CASE("parts of a long message tell that its sender is alive") {
     CHECK(parts > 1);
   }
   SUBCASE("not while it is cut") {
-    members.at(2).faults().set(NodeId(1), Direction::in, LinkFault{.cut = true});
+    const LinkFault cut{.cut = true, .delay = {}, .drop = {}, .duplicate = {}};
+    members.at(2).faults().set(NodeId(1), Direction::in, cut);
     members.send(1, 2, numbered(1, std::size_t{4} << 20));
     REQUIRE(members.until([&] { return members.status(2, 1).received_messages > 0; }));
     CHECK(parts == 0);
@@ -229,7 +231,8 @@ TEST_CASE("a hello that is wrong is refused with a reason in the answer and in t
                                              "d",
                                   .from = NodeId(2),
                                   .to = NodeId(1),
-                                  .incarnation = 1});
+                                  .incarnation = 1,
+                                  .card = {}});
     reason = "it belongs to cluster \"r?d\", this node to \"blue\"";
   }
   SUBCASE("unknown node") {

@@ -32,7 +32,7 @@ TEST_CASE("a configuration is read as it was saved and typed") {
           .config;
   CHECK(config.data == "x y");
   CHECK(config.admin_token == "sesame");
-  CHECK_THROWS_WITH(load_config("", {{"LOCKSTEP_DATA", "/srv/x "}}, {}),
+  CHECK_THROWS_WITH((void)load_config("", {{"LOCKSTEP_DATA", "/srv/x "}}, {}),
                     doctest::Contains("begins or ends with a blank"));
 }
 

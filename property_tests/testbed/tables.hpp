@@ -15,9 +15,9 @@ inline constexpr const char* testbed_folder = "property_tests/testbed";
 // Allows comments.
 [[nodiscard]] Json read_json(const std::string& path);
 // The file NAME.json of this folder.
-[[nodiscard]] const Json& table(const std::string& name);
+[[nodiscard, gnu::no_dangling]] const Json& table(const std::string& name);
 // The member, or null, which counts as an empty list.
-[[nodiscard]] const Json& member(const Json& object, const std::string& key);
+[[nodiscard, gnu::no_dangling]] const Json& member(const Json& object, const std::string& key);
 [[nodiscard]] bool lists(const Json& list, const std::string& item);
 
 // The absolute path of LOCKSTEP_PROGRAM, by default of build/lockstep.
