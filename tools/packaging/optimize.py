@@ -22,6 +22,8 @@ TRAINER = "lockstep-train"
 OUT = Path("optimized")
 # The slowest to compile come first.
 HOT_PARTS = ("protocol_raft", "core_kv", "core_raft", "sim_world", "sim_check", "core_base", "allocator")
+# -flto changes the early passes, so the profile fits only if both builds have it.
+RECORD_PROFILE = ["-fprofile-generate", "-flto"]
 # Without partial training, code that only other protocols run would be optimised for size.
 USE_PROFILE = ["-fprofile-use", "-fprofile-partial-training", "-Werror=missing-profile", "-flto"]
 COMPARED = ("leader_partitioned", "duplicated_and_reordered", "members_change", "bit_rot", "narrow_link")
@@ -104,7 +106,7 @@ def main() -> None:
         shutil.rmtree(OUT)
     OUT.mkdir()
     commands = hot_commands()
-    build(TRAINER, commands, ["-fprofile-generate"], options.jobs)
+    build(TRAINER, commands, RECORD_PROFILE, options.jobs)
     run([str(OUT / TRAINER)])
     build(options.program, commands, USE_PROFILE, options.jobs)
     compare_digests(options.program)
