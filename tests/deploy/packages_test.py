@@ -71,24 +71,25 @@ def check_packages(folder):
 
 def check_fetch_content(folder):
     """As docs/how-to/install.md has it."""
+    cmake_program = (shutil.which("cmake"), f"-DCMAKE_CXX_COMPILER={shutil.which('g++')}")  # not those in /usr/bin
     lines = re.search(r"```cmake\n(.*?)```", (ROOT / "docs/how-to/install.md").read_text(), re.S)[1]
     (folder / "CMakeLists.txt").write_text(
         f"cmake_minimum_required(VERSION 4.4)\nproject(mine CXX)\nadd_executable(mine main.cpp)\n{lines}")
     (folder / "main.cpp").write_text(PROGRAM)
     commit = must("git", "-C", ROOT, "rev-parse", "HEAD").strip()
-    must("cmake", "-S", folder, "-B", folder / "build", "-G", "Ninja", f"-DLOCKSTEP_URL=file://{ROOT}",
+    must(*cmake_program, "-S", folder, "-B", folder / "build", "-G", "Ninja", f"-DLOCKSTEP_URL=file://{ROOT}",
          f"-DLOCKSTEP_COMMIT={commit}", "-DLOCKSTEP_CORE_ONLY=ON",
          *(f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON" for name in ("Boost", "fmt", "nlohmann_json", "xtensor", "ZLIB")))
     must("ninja", "-C", folder / "build", "-j2")
     check(attempt(folder / "build/mine").returncode == 0, "a program has the core from a git URL")
-    must("cmake", folder / "build", "-DLOCKSTEP_CORE_ONLY=OFF", "-UCMAKE_DISABLE_FIND_PACKAGE_*")
+    must(*cmake_program, folder / "build", "-DLOCKSTEP_CORE_ONLY=OFF", "-UCMAKE_DISABLE_FIND_PACKAGE_*")
     check("lockstep_sim" not in must("ninja", "-C", folder / "build", "-j2"), "and builds no more than it links")
 
     project = folder / "my_ring"
     must(ROOT / "lockstep", "new", "my_ring", "--outside", project)
     cmake = project / "CMakeLists.txt"
     cmake.write_text(cmake.read_text().replace("find_package(Lockstep REQUIRED)", lines.partition("target_link")[0]))
-    must("cmake", "-S", project, "-B", project / "build", "-G", "Ninja", f"-DLOCKSTEP_URL=file://{ROOT}",
+    must(*cmake_program, "-S", project, "-B", project / "build", "-G", "Ninja", f"-DLOCKSTEP_URL=file://{ROOT}",
          f"-DLOCKSTEP_COMMIT={commit}")
     commands = must("ninja", "-C", project / "build", "-t", "commands", "protocol-lockstep")
     check("-o _deps/lockstep-build/lockstep-simgrid.so" in commands

@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -33,10 +34,16 @@ def processes_in(folder):
     return found
 
 
+def path_with_this_python():
+    """Moves no folder without need, because /usr/bin also has an older compiler and CMake."""
+    own, path = os.path.dirname(sys.executable), os.environ["PATH"]
+    return path if os.path.dirname(shutil.which("python3") or "") == own else f"{own}:{path}"
+
+
 class Project(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
-        self.environment = os.environ | {"PATH": f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}",
+        self.environment = os.environ | {"PATH": path_with_this_python(),
                                          "LOCKSTEP_STEP_TIMEOUT": "60 s"}
 
     def tearDown(self):
