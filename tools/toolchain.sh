@@ -39,14 +39,14 @@ link_tools() {
 adapt_gcc() {
   local prefix=$toolchain/g++ machine program
   machine=$(uname -m)
-  local programs=$prefix/bin/$machine-conda-linux-gnu runtime=$prefix/runtime specs=$prefix/debian.specs
+  local tools=$prefix/bin/$machine-conda-linux-gnu runtime=$prefix/runtime specs=$prefix/debian.specs
   mkdir -- "$runtime" && ln -s -- "$prefix"/lib/lib{stdc++,gcc_s,atomic,*san}.so.? "$runtime" || return
   rm -f -- "$prefix"/lib/gcc/*/*/specs
   printf '*multilib:\n.:../lib:%s-linux-gnu ;\n\n*link:\n+ %%{!static*:-rpath %s}\n\n' "$machine" "${runtime// /\\ }" \
     >"$specs" || return
-  ln -sf -- "$programs-gcov" "$toolchain/bin/gcov" || return
+  ln -sf -- "$tools-gcov" "$toolchain/bin/gcov" || return
   for program in cc gcc c++ g++; do
-    printf '#!/usr/bin/env bash\nexec %q --sysroot=/ -specs=%q "$@"\n' "$programs-$program" "$specs" \
+    printf '#!/usr/bin/env bash\nexec %q --sysroot=/ -specs=%q "$@"\n' "$tools-$program" "$specs" \
       >"$prefix/wrapper" && install -- "$prefix/wrapper" "$toolchain/bin/$program" || return
   done
 }

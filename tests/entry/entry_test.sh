@@ -304,7 +304,10 @@ entry run
 is 'exit code' "$code" 0
 has calls "--channel conda-forge --prefix $repo/build/toolchain/g++ gxx_impl_linux-"
 lacks calls 'cmake=4.4'
-[[ -x $repo/build/toolchain/bin/g++ ]] || problem 'there is no g++'
+mkdir "$repo/build/toolchain/g++/bin"
+ln -s /bin/echo "$repo/build/toolchain/g++/bin/$(uname -m)-conda-linux-gnu-g++"
+is 'what the compiler gets' "$("$repo/build/toolchain/bin/g++" a.cpp)" \
+  "--sysroot=/ -specs=$repo/build/toolchain/g++/debian.specs a.cpp"
 
 fresh 'a failed installation of CMake ends the set-up'
 action cmake.version 'cmake version 4.3.9'
