@@ -362,7 +362,7 @@ if ((EUID == 0)) && command -v setpriv >/dev/null; then
     --clear-groups "$repo/lockstep" run >"$folder/out" 2>"$folder/err" </dev/null
   code=$?
   is 'exit code' "$code" 70
-  has err 'install them as root (apt-get install ccache doctest-dev libboost-dev '
+  has err 'install them as root (apt-get install binutils ccache doctest-dev libboost-dev '
   lacks calls 'apt-get'
 fi
 
