@@ -2,6 +2,8 @@
 
 import contextlib
 import csv
+import dataclasses
+import itertools
 import json
 import math
 import pathlib
@@ -33,8 +35,20 @@ def open_loop(capacity: float) -> Model:
 
 
 def search(model: Model, first: float = 1, last: float | None = None, is_open: bool = False,
-           unlimited: bool = False) -> tuple[list[float], End]:
-    return Search(is_open, first, last, model, lambda load: unlimited).run()
+           unlimited: bool = False, is_measured: bool = False) -> tuple[list[float], End]:
+    return Search(is_open, first, last, model, lambda load: unlimited, is_measured).run()
+
+
+def stalled(model: Model, slow_runs: range) -> Model:
+    """The host stalls during the runs with these numbers."""
+    numbers = itertools.count()
+
+    def probe(load: float) -> Probe:
+        run = model(load)
+        if next(numbers) not in slow_runs:
+            return run
+        return dataclasses.replace(run, throughput=run.throughput / 4, latency_s=run.window_s / 5)
+    return probe
 
 
 def check_search(checks: Any, scratch: pathlib.Path, program: Any) -> None:
@@ -49,6 +63,16 @@ def check_search(checks: Any, scratch: pathlib.Path, program: Any) -> None:
     loads, end = search(open_loop(1000), 100, is_open=True)
     checks.that(end is End.SATURATED and 1000 <= loads[-2] <= 1053 < loads[-1] <= 1100, "one rate overloads", loads)
     checks.equal(search(open_loop(50), 100, is_open=True)[1], End.OVERLOADED_AT_ONCE, "the first rate is too high")
+
+
+def check_stalls(checks: Any, scratch: pathlib.Path, program: Any) -> None:
+    for model, keys in ((closed_loop(80, 0.1), {}), (closed_loop(80, 0.1, 3), {}),
+                        (open_loop(1000), {"first": 100, "is_open": True})):
+        for run in range(20):
+            checks.equal(search(stalled(model, range(run, run + 2)), is_measured=True, **keys), search(model, **keys),
+                         f"the runs {run} and {run + 1} stall")
+    checks.equal(search(stalled(closed_loop(80, 0.1), range(1, 99)), is_measured=True), ([1], End.SHORT_WINDOW),
+                 "one measured load is no peak")
 
 
 def check_plot(checks: Any, scratch: pathlib.Path, program: Any) -> None:
@@ -142,5 +166,5 @@ def check_outside_protocol(checks: Any, scratch: pathlib.Path, program: Any) -> 
     checks.that(answer.code == 0 and "bottleneck: link" in answer.out, "a register in Python", answer)
 
 
-CHECKS = (check_search, check_plot, check_capacity, check_doubling, check_slow_follower, check_open_loop,
-          check_no_result, check_outside_protocol)
+CHECKS = (check_search, check_stalls, check_plot, check_capacity, check_doubling, check_slow_follower,
+          check_open_loop, check_no_result, check_outside_protocol)

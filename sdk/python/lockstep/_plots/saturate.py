@@ -227,9 +227,10 @@ class Experiment:
         """A violation ends the search with the loads so far, so that the sweep that is kept shows it. On real nodes it
         may not happen again, so its own run is kept."""
         probed: dict[float, Sweep] = {}
+        numbers = itertools.count()  # a load on real nodes may run several times
 
         def probe(load: float) -> Probe:
-            probed[load] = self.run_sweep(curve, [load], 1, scratch / str(len(probed)), 1)
+            probed[load] = self.run_sweep(curve, [load], 1, scratch / str(next(numbers)), 1)
             run = probed[load].runs.iloc[0]
             if run["verdict"] == "violated":
                 raise Violated()
@@ -242,7 +243,8 @@ class Experiment:
             return not self.is_measured and bool(self.utilisation(probed[load], 0)["state"] == "unlimited")
 
         try:
-            return Search(self.key == "rate", self.first, self.options.last, probe, is_unlimited).run()
+            return Search(self.key == "rate", self.first, self.options.last, probe, is_unlimited,
+                          self.is_measured).run()
         except Violated:
             if self.is_measured:
                 self.keep(curve, list(probed.values())[-1], folder)
