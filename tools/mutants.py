@@ -214,6 +214,9 @@ def command_of(campaigns: int, seeds: int, walks: bool = False) -> str:
     return f"./lockstep mutants --campaigns {campaigns} --seeds {seeds}{' --walks' * walks}"
 
 
+PUBLISHED_COMMAND = command_of(campaigns=1, seeds=3000)
+
+
 def campaign(workshop, name, protocol, number, flags):
     first = number * CAMPAIGNS_APART + 1
     command = [str(workshop.program(protocol)), "fuzz", protocol, "--seeds",

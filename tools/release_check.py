@@ -21,6 +21,8 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
+import mutants
+import mutants_report
 from release_passes import COMMIT_VARIABLE, forget, record, skipped_tests, valid_passes
 from test_records import ROOT, clean_commit, differences
 
@@ -41,16 +43,22 @@ def succeeds(*command: str | Path, commit: str = "") -> bool:
     return exit_code(*command, commit=commit) == 0
 
 
+def published_kills() -> set[str]:
+    """The planted bugs that `bench published planted` has found in this code, with the campaign of this stage."""
+    return {row["name"] for row in mutants_report.read_record(ROOT / "results")[0]
+            if row["killed"] and row["origin"].is_current(mutants.PUBLISHED_COMMAND)}
+
+
 def planted_bugs(commit: str) -> bool:
     def attack(name: str, folder: str, *flags: str) -> int:
         return exit_code(LOCKSTEP, "mutants", name, "--campaigns", "1", "--out", WORK / commit / folder, *flags)
 
     names, passes = sorted(path.stem for path in ROOT.glob("property_tests/mutants/*.patch")), valid_passes()
-    missed = []
+    missed, published = [], published_kills()
     for name in names:
         if f"mutants/{name}" in passes:
             continue
-        code = attack(name, "mutants")
+        code = 0 if name in published else attack(name, "mutants")
         if code == SURVIVED:
             code = attack(name, "mutants-walks", "--walks")
         if code == SURVIVED:

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """`./lockstep test release` records passes and resumes. It runs with the real ctest, on stand-ins for the checks."""
 
+import json
 import os
 import pathlib
 import shutil
@@ -25,7 +26,7 @@ esac"""
 class Release(unittest.TestCase):
     def setUp(self):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="lockstep release ")))
-        for name in ("release_check", "release_passes", "test_records"):
+        for name in ("release_check", "release_passes", "test_records", "mutants", "mutants_report", "origins"):
             self.write(f"tools/{name}.py", (ROOT / f"tools/{name}.py").read_text())
         for name, text in (("check", CHECK), ("lockstep", LOCKSTEP), ("micromamba", ""),
                            ("tests/release/check.py", "./check systems"),
@@ -34,6 +35,7 @@ class Release(unittest.TestCase):
         for name in ("bug1", "bug2"):
             self.write(f"property_tests/mutants/{name}.patch", "")
         self.write(".gitignore", "/build/\n")
+        self.write("CMakeLists.txt", "project(lockstep VERSION 1.0.0)")
         self.write("build/CTestTestfile.cmake", "".join(
             f'add_test({name} "{self.root}/check" {name})\n'
             f'set_tests_properties({name} PROPERTIES SKIP_RETURN_CODE 77)\n'
@@ -89,7 +91,7 @@ class Release(unittest.TestCase):
         stages, tier = "full sanitizers determinism mutants pip", "a a.b c pip"
         everything = f"{tier} sanitizers determinism bug1 bug2"
         self.expect(stages, 0, everything)
-        for name, calls in (("docs/page.md", tier), ("results/mutants.json", tier), ("docs/examples/a.py", everything),
+        for name, calls in (("docs/page.md", tier), ("results/record.json", tier), ("docs/examples/a.py", everything),
                             ("tests/a_test.py", f"{tier} sanitizers"), ("results/golden/a.txt", everything),
                             ("core/tests/a.md.cpp", everything)):
             self.write(name, "")
@@ -134,6 +136,26 @@ class Release(unittest.TestCase):
         self.assertIn("not found: bug1", self.expect("mutants", 1, "bug1 bug1--walks bug2"))
         self.write("build/bug1--walks", "")
         self.expect("mutants", 0, "bug1 bug1--walks")
+
+    def test_a_published_kill_counts_only_for_the_same_code_and_campaign(self):
+        def publish(campaigns, killed):
+            origin = subprocess.run(
+                [sys.executable, "-B", "-c", "import json, mutants; print(json.dumps(vars(mutants.Origin.here("
+                 f"mutants.command_of({campaigns}, 3000)))))"], cwd=self.root / "tools", check=True,
+                capture_output=True)
+            self.write("results/mutants.json", json.dumps({"mutants": [
+                {"name": name, "killed": name == killed, "origin": json.loads(origin.stdout)}
+                for name in ("bug1", "bug2")]}))
+            self.write("tests/records/release.txt", "")
+            self.commit()
+
+        publish(5, "bug1")
+        self.expect("mutants", 0, "bug1 bug2")
+        publish(1, "bug1")
+        self.expect("mutants", 0, "bug2")
+        self.write("core/new.cpp", "")
+        self.commit()
+        self.expect("mutants", 0, "bug1 bug2")
 
     def test_wrong_input(self):
         self.assertIn("choose from full", self.expect("ful", 64, ""))

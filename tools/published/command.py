@@ -126,7 +126,7 @@ def measurements(root: Path) -> list[Measurement]:
         ExampleBugs("unseen", mutants_examples.COMMAND, 12),
         *(LibraryCampaign(name, one.command, one.minutes) for name, one in Libraries(root).campaigns.items()),
         Benchmark("restart", "./lockstep bench lasting --writes 3000000", 24),
-        PlantedBugs("planted", mutants.command_of(campaigns=1, seeds=3000), 90),
+        PlantedBugs("planted", mutants.PUBLISHED_COMMAND, 90),
         Servers("servers", "./lockstep program score", sum(one.seconds for one in Score(root).campaigns.values()) / 60),
         Benchmark("predictor", "./lockstep bench predict", 0.5, is_headline=False),
         Benchmark("handovers", "./lockstep bench advanced_bully", 3, is_headline=False),
