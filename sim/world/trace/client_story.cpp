@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <utility>
 
 #include "core/text/to_text.hpp"
@@ -18,6 +19,8 @@ namespace {
 using Status = HistoryOperation::Outcome;
 
 constexpr std::size_t most_phases = 8;
+// After this many failures in a row, the pauses between them count as time without success.
+constexpr int steady_failures = 3;
 
 std::string seconds_text(Instant at) {
   const std::int64_t ms = (at.ns() + 500'000) / 1'000'000;
@@ -177,6 +180,7 @@ LongestWait longest_wait(const std::vector<HistoryOperation>& history, Instant e
       completed,
       failed,
       completed_at_once,
+      failed_at_once,
       invoked,
       invoked_unknown
     } kind;
@@ -185,9 +189,9 @@ LongestWait longest_wait(const std::vector<HistoryOperation>& history, Instant e
   for (const HistoryOperation& operation : history) {
     const bool known = operation.outcome != Status::unknown;
     if (known && operation.returned == operation.invoked) {
-      // This client did not wait, but a success still ends the time without one.
-      if (operation.outcome == Status::ok)
-        events.push_back({operation.returned, Event::completed_at_once});
+      const bool is_ok = operation.outcome == Status::ok;
+      events.push_back(
+          {operation.returned, is_ok ? Event::completed_at_once : Event::failed_at_once});
       continue;
     }
     events.push_back({operation.invoked, known ? Event::invoked : Event::invoked_unknown});
@@ -206,24 +210,38 @@ LongestWait longest_wait(const std::vector<HistoryOperation>& history, Instant e
   const auto waited = [&](Instant until, bool to_the_end) {
     if (waiting && until - since > longest.length) longest = {since, until - since, to_the_end};
   };
+  std::optional<Instant> first_attempt;  // since the last success, as are the failures
+  std::int64_t failures = 0;
+  const auto begin = [&](Instant at) {
+    if (!waiting && at >= resumes_until) since = at;
+    if (!first_attempt) first_attempt = at;
+    waiting = true;
+  };
+  const auto fail = [&](Instant at, bool others_wait) {
+    if (++failures >= steady_failures) since = first_attempt.value_or(since);
+    if (others_wait) return;
+    waited(at, false);
+    waiting = false;
+    resumes_until = at + (at - since) / 4;
+  };
   for (const Event& event : events) {
     switch (event.kind) {
       case Event::invoked: ++open; [[fallthrough]];
-      case Event::invoked_unknown:
-        if (!waiting && event.at >= resumes_until) since = event.at;
-        waiting = true;
+      case Event::invoked_unknown: begin(event.at); break;
+      case Event::failed: fail(event.at, --open > 0); break;
+      case Event::failed_at_once: {
+        const bool others_wait = waiting;
+        begin(event.at);
+        fail(event.at, others_wait);
         break;
-      case Event::failed:
-        if (--open > 0) break;
-        waited(event.at, false);
-        waiting = false;
-        resumes_until = event.at + (event.at - since) / 4;
-        break;
+      }
       case Event::completed: --open; [[fallthrough]];
       case Event::completed_at_once:
         waited(event.at, false);
         since = resumes_until = event.at;
         waiting = open > 0;
+        first_attempt = waiting ? std::optional(event.at) : std::nullopt;
+        failures = 0;
         break;
     }
   }

@@ -209,6 +209,24 @@ TEST_CASE("the longest wait counts only while somebody waits") {
         std::tuple(at_ms(400), milliseconds(500), false));
 }
 
+TEST_CASE("a service that refuses every operation is without success from the first to the last") {
+  using enum HistoryOperation::Outcome;
+  for (const int takes_ms : {0, 1}) {
+    std::vector<HistoryOperation> history{operation(100, 110), operation(9000, 9005)};
+    for (int at = 1000; at <= 4000; at += 50)
+      history.push_back(operation(at, at + takes_ms, failed));
+    const LongestWait found = longest_wait(history, at_ms(10'000));
+    CHECK(found.from == at_ms(1000));
+    CHECK(found.length == milliseconds(3000 + takes_ms));
+
+    history.push_back(operation(2010, 2011));
+    CHECK(longest_wait(history, at_ms(10'000)).length == milliseconds(1950 + takes_ms));
+  }
+  CHECK(
+      longest_wait({operation(100, 0, unknown), operation(200, 200, failed)}, at_ms(1000)).length ==
+      milliseconds(900));
+}
+
 TEST_CASE("campaigns: who stood, who voted, how it ended") {
   const Leadership found = read_leadership(
       {role(10, 1, "pre_candidate", 0), role(20, 1, "candidate", 1), vote(25, 1, 2, 0, "candidate"),
