@@ -79,7 +79,10 @@ bool find_path(const Json& json, const Json* wanted, std::string& path) {
 
 [[gnu::noinline]] void add_once(std::string_view key, std::vector<std::string>& keys) {
   if (keys.empty()) keys.reserve(16);
-  if (std::ranges::find(keys, key) == keys.end()) keys.emplace_back(key);
+  // Longer lists have a key for each node. They repeat no key, and a search would be quadratic.
+  constexpr std::size_t most_searched = 256;
+  if (keys.size() > most_searched || std::ranges::find(keys, key) == keys.end())
+    keys.emplace_back(key);
 }
 
 // Of all values that were built in memory.
