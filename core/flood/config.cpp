@@ -15,7 +15,8 @@ std::string_view refusal(const DirectoryConfig& config) {
 
 std::string_view refusal(const SearchConfig& config) {
   if (config.max_ttl == 0 || config.max_ttl > 64) return "max_ttl must be 1 to 64";
-  if (config.ttl == 0 || config.ttl > config.max_ttl) return "ttl must be 1 to max_ttl";
+  if (config.ttl == 0 || config.ttl > config.max_ttl)
+    return "ttl must be 1 to max_ttl; change ttl, or raise max_ttl";
   if (config.max_steps == 0 || config.max_steps > 255) return "max_steps must be 1 to 255";
   if (config.walkers == 0) return "walkers must be above 0; 4 is usual";
   if (config.max_open == 0) return "max_open must be above 0; 40 is usual";

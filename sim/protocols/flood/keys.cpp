@@ -32,7 +32,7 @@ void read_directory(Reader& config, flood::DirectoryConfig& directory) {
 
 void read_search(Reader& config, flood::SearchConfig& search) {
   key::read(config, "ttl", key::Integer{1, 64}, search.ttl,
-            "Default number of hops that a search travels.");
+            "Default number of hops that a search travels. At most `max_ttl`.");
   key::read(config, "max_ttl", key::Integer{1, 64}, search.max_ttl,
             "Largest hop limit that a peer forwards for other peers.");
   key::read(config, "max_steps", key::Integer{1, 255}, search.max_steps,

@@ -59,7 +59,7 @@ RuleTable flood_rule_table() {
            {"search request",
             {"search_requested", "searches"},
             false,
-            "keep the peer running and logged in when its order is due"}},
+            "give the order a time before the end, at which its peer runs and is logged in"}},
           {"fetch failed", liveness,
            "On an undisturbed network, every fetch gets a reply in time, even if the file is out "
            "of reach.",

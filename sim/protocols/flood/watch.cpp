@@ -5,6 +5,7 @@
 #include "core/text/to_text.hpp"
 #include "sim/scenario/capacities.hpp"
 #include "sim/scenario/fault_estimates.hpp"
+#include "sim/world/idle_remarks.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -63,7 +64,8 @@ FloodWatch::FloodWatch(const Scenario& scenario, const FloodPlan& plan)
       calm_(is_calm(scenario, plan.settings)),
       even_(calm_ && scenario.network.latency.shape == Latency::Shape::constant),
       harms_(harms_of(scenario)),
-      requests_(plan.settings.machine, plan.setup) {
+      requests_(plan.settings.machine, plan.setup),
+      planned_end_(Instant() + scenario.duration) {
   const auto exempt = [&](NodeId node) {
     queries_.exempt(node);
     files_.exempt(node);
@@ -322,6 +324,15 @@ void FloodWatch::complete_figures(Instant, const ServiceTimeline&, Outcome& outc
   tally().add_metrics(now_, measured);
   for (std::string& name : measured.lower_bounds) outcome.lower_bounds.push_back(std::move(name));
   outcome.remarks += measured.remarks;
+  const auto late = std::ranges::count_if(plan_.setup.orders, [&](const FloodOrder& order) {
+    return !order.is_generated && order.at > planned_end_;
+  });
+  if (late == 0) return;
+  outcome.remarks.add(unused_key,
+                      "the run ends at " + to_text(planned_end_) + ", before " +
+                          std::to_string(late) +
+                          " of setup.orders; lower their 'at', or make the duration longer",
+                      "setup.orders");
 }
 
 }  // namespace lockstep::sim

@@ -95,6 +95,7 @@ class FloodWatch {
   bool was_asked_to_search_ = false, was_asked_to_fetch_ = false;
   FloodRequests requests_;
   Instant now_;  // of the latest step, and finally the end of the run
+  Instant planned_end_;
 };
 
 }  // namespace lockstep::sim

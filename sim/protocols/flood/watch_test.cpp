@@ -31,6 +31,20 @@ TEST_CASE("who has a second copy under its name is not held to the rules, and th
   CHECK(twins.struck.size() == 1);
 }
 
+TEST_CASE("an order after the end of the run gets a warning") {
+  const auto warns = [](const std::string& at) {
+    const std::string start = R"({
+      "format": 1, "title": "t", "protocol": "flood", "nodes": 2, "duration": "5 s",
+      "setup": {"orders": [{"node": "n1", "search": "song", "at": ")";
+    const Scenario scenario = parse_scenario("test", start + at + R"("}]}})");
+    const auto fabric = make_loop_fabric(scenario);
+    const Outcome outcome = runner_of("flood")(scenario, *fabric, {});
+    return outcome.remarks.entries().contains({"unused_key", "setup.orders"});
+  };
+  CHECK(warns("6 s"));
+  CHECK_FALSE(warns("1 s"));
+}
+
 // The checker sees a request, perhaps a reply, and then the end of a run of one hour.
 std::string broken_by_request(const flood::Request& request, bool is_answered) {
   const Scenario scenario = parse_scenario(
