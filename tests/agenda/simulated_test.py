@@ -21,15 +21,15 @@ SCENARIO = {"format": 1, "title": "Meetings on slow disks", "protocol": "groups"
 def main() -> int:
     program, checks = program_from_arguments(__doc__), Checks()
 
-    def run(*settings: str) -> tuple[dict[str, Any], list[str]]:
-        """Returns the metrics, and the idle groups."""
+    def run(*settings: str, kind: str = "idle_group") -> tuple[dict[str, Any], list[str]]:
+        """Returns the metrics, and the subjects of one kind of remark."""
         with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
             json.dump(SCENARIO, file)
             file.flush()
             answer = program.run("run", file.name, "--no-write", "--json", *(f"--set={one}" for one in settings))
         checks.equal(answer.code, 0, f"a run with {settings}", answer)
         summary = answer.json()
-        return summary["figures"], [one["subject"] for one in summary["remarks"] if one["kind"] == "idle_group"]
+        return summary["figures"], [one["subject"] for one in summary["remarks"] if one["kind"] == kind]
 
     (four, idle_of_four), (one, idle_of_one) = run(), run("config.groups=1")
     checks.that(four["booked_per_s"] >= 2.5 * one["booked_per_s"] > 0, "four groups book 2.5 times as much as one",
@@ -55,6 +55,9 @@ def main() -> int:
     puts, idle = run('workload.mix={"put": 1}', "workload.keys=1", "setup.teams=0", "config.groups=2")
     checks.equal((puts["meetings_booked"], puts["booked_per_s"]), (None, None), "no value without meetings")
     checks.equal(idle, ["g2"], "a single key leaves a group idle")
+    for hour, warnings in (("9", 0), ("9:30", 1), ("-4", 1), ("noon", 1)):
+        workload = {"clients": 1, "script": [{"at": "1 s", "client": "c1", "meet": {"ana": hour}}]}
+        checks.equal(len(run(f"workload={json.dumps(workload)}", kind="invalid_hour")[1]), warnings, f"the hour {hour}")
     return checks.finish()
 
 

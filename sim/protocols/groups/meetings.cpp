@@ -6,6 +6,9 @@
 
 #include "core/agenda/procedure.hpp"
 #include "core/base/random.hpp"
+#include "sim/scenario/document.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "sim/world/remarks.hpp"
 
 namespace lockstep::sim::sharded {
 namespace {
@@ -13,6 +16,7 @@ namespace {
 constexpr agenda::Moment first_hour = agenda::day_of({2030, 1, 7}) * agenda::one_day;
 constexpr std::uint64_t wishes_a_room = 3;  // for each hour
 constexpr std::uint32_t days_of_series = 3;
+constexpr RemarkKind invalid_hour{"invalid_hour"};
 
 // All over the alphabet, by which calendars are spread.
 std::string name_for(const char* kind, std::uint64_t number) {
@@ -65,6 +69,19 @@ agenda::Command command_for(const std::string& person, agenda::Wish wish) {
 }
 
 }  // namespace
+
+void warn_of_invalid_hours(const Workload& workload, Remarks& remarks) {
+  for (const Operation& operation : workload.script) {
+    if (operation.verb != "meet" || is_drawn(operation.key)) continue;
+    const char* const end = operation.value.data() + operation.value.size();
+    std::uint32_t hour = 0;
+    const auto [rest, error] = std::from_chars(operation.value.data(), end, hour);
+    if (error == std::errc() && rest == end) continue;
+    remarks.add(invalid_hour, "workload.script: " + in_quotes(operation.value) +
+                                  " is no hour, so 'meet' asked for hour " + std::to_string(hour) +
+                                  "; write a whole number, such as \"9\"");
+  }
+}
 
 Meetings::Call Meetings::begin(const store::Wish& wish) {
   Random random(wish.id);

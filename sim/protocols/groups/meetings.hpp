@@ -17,7 +17,15 @@
 #include "sim/protocols/groups/teams.hpp"
 #include "sim/protocols/store/jobs/job.hpp"
 
+namespace lockstep::sim {
+class Remarks;
+struct Workload;
+}  // namespace lockstep::sim
+
 namespace lockstep::sim::sharded {
+
+// Names the first scripted meeting whose hour is not a whole number.
+void warn_of_invalid_hours(const Workload& workload, Remarks& remarks);
 
 class Meetings {
  public:

@@ -11,6 +11,7 @@
 #include "sim/protocols/groups/idle_groups.hpp"
 #include "sim/protocols/groups/meeting_figures.hpp"
 #include "sim/protocols/groups/meeting_rules.hpp"
+#include "sim/protocols/groups/meetings.hpp"
 #include "sim/protocols/groups/visitors.hpp"
 #include "sim/protocols/raft/quorum_reach.hpp"
 #include "sim/world/random_faults/harms.hpp"
@@ -374,6 +375,7 @@ void Watch::judge_clients(Instant now, Instant calm_since,
   take_findings();
   warn_of_idle_groups(scenario_.workload, twins_.at(groups::map_group).state.map(), history,
                       journal_.calls(), outcome.remarks);
+  warn_of_invalid_hours(scenario_.workload, outcome.remarks);
   std::vector<HistoryOperation> on_registers;
   std::copy_if(
       history.begin(), history.end(), std::back_inserter(on_registers),
