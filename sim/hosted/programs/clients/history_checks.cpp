@@ -245,6 +245,11 @@ class HistoryJudge {
 
   void check_evidence() {
     const Ratio least = context_.settings.min_success;
+    if (total_.all == 0) {
+      return undecided(
+          "no operation was made, so there is nothing to judge; keep a server running and ready "
+          "while the workload lasts");
+    }
     if (total_.ok == 0 || total_.ok * least.denominator < total_.all * least.numerator) {
       return undecided(fmt::format(
           "only {} of {} operations succeeded{}, which is too few to judge; check the client, make "
