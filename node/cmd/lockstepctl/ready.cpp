@@ -2,7 +2,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <chrono>
+#include <string>
 #include <thread>
 #include <vector>
 
@@ -23,6 +25,13 @@ struct ReadyWords {
 bool lacks_only_redundancy(const Answer& answer) {
   return answer.status == 503 &&
          answer.body.starts_with(node::readiness_label(false, node::redundancy_check));
+}
+
+// The answer has a line for each check.
+std::string checks_in_one_line(std::string body) {
+  if (body.ends_with('\n')) body.pop_back();
+  boost::replace_all(body, "\n", "; ");
+  return node::one_line(body);
 }
 
 // Those that are named and no others: a member is well although another one is down.
@@ -46,7 +55,8 @@ int tell_readiness(const Common& common, bool restart) {
       fmt::print("{{\"server\":{},\"ready\":{},\"said\":{}}}\n", json_text(server),
                  answer.status == 200, json_text(said));
     } else {
-      fmt::print("{}: {}\n", server, answer.status == 200 ? "ready" : "not ready: " + said);
+      const std::string reason = answer.status == 0 ? said : checks_in_one_line(answer.body);
+      fmt::print("{}: {}\n", server, answer.status == 200 ? "ready" : "not ready: " + reason);
     }
   }
   const auto is_ready = [](const Answer& answer) { return answer.status == 200; };
