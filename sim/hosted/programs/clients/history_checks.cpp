@@ -244,18 +244,8 @@ class HistoryJudge {
   }
 
   void check_evidence() {
-    const Ratio least = context_.settings.min_success;
-    if (total_.all == 0) {
-      return undecided(
-          "no operation was made, so there is nothing to judge; keep a server running and ready "
-          "while the workload lasts");
-    }
-    if (total_.ok == 0 || total_.ok * least.denominator < total_.all * least.numerator) {
-      return undecided(fmt::format(
-          "only {} of {} operations succeeded{}, which is too few to judge; check the client, make "
-          "the faults milder, or lower config.client.min_success",
-          total_.ok, total_.all, total_.usual_error()));
-    }
+    if (const auto reason = total_.shortfall(context_.settings.min_success))
+      return undecided(*reason);
     for (const auto& [verb, count] : by_verb_) {
       if (count.sent < 5 || count.ok > 0) continue;
       undecided(

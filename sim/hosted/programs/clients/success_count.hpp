@@ -1,11 +1,15 @@
 // Counts how some of the clients' operations ended.
 #pragma once
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 
+#include "core/base/ratio.hpp"
 #include "sim/check/history.hpp"
 
 namespace lockstep::sim::programs {
@@ -30,6 +34,18 @@ struct SuccessCount {
     if (errors.empty()) return {};
     const auto count = [](const auto& entry) { return entry.second; };
     return " (most often " + std::ranges::max_element(errors, {}, count)->first + ")";
+  }
+  // The reason and the remedy, if too few operations succeeded for a verdict.
+  [[nodiscard]] std::optional<std::string> shortfall(Ratio least) const {
+    if (all == 0) {
+      return "no operation was made, so there is nothing to judge; keep a server running and ready "
+             "while the workload lasts";
+    }
+    if (ok > 0 && ok * least.denominator >= all * least.numerator) return std::nullopt;
+    return fmt::format(
+        "only {} of {} operations succeeded{}, which is too few to judge; check the client, make "
+        "the faults milder, or lower config.client.min_success",
+        ok, all, usual_error());
   }
 };
 
