@@ -68,7 +68,6 @@ def check_vacate_then_replace(program, _, folder):
         check(b"lockstep_cluster_failures_tolerated 0" in ask(place, "GET", "/metrics").body, "the metric agrees")
         said = ctl("ready", "--restart", "--timeout", "2s")
         check(said.code == 1 and "no more members may fail" in said.out, "a rolling restart waits", said)
-        check("; [+] " in said.out and "\\x0a" not in said.out, "the checks are listed in one plain line", said)
         cluster.join(ctl("members", "replace", 3, cluster.place(4)))
         expect_health(place, (True, 1), "the new member gets the replicas")
         cluster.kill(3)
@@ -136,6 +135,9 @@ def check_growth(program, _, folder):
         expect_health(cluster.api[1], (True, 1), "the groups grow with the cluster")
         cluster.kill(1)
         check(writes(cluster.api[2], "k"), "and survive the loss of the first member")
+        cluster.kill(3)
+        check(until(lambda: "[-] leader: none known; [+] disk" in ctl("ready").out),
+              "the checks of a member without a quorum are listed in one plain line", ctl("ready"))
 
 
 if __name__ == "__main__":
