@@ -32,7 +32,7 @@ def misses(values: Any, name: str) -> bool:
 
 def restart(values: Any) -> list[str]:
     def cell(name: str, unit: str) -> str:
-        text = f"{values[name]:.0f}" if values[name] >= 10 else f"{values[name]:.1f}"
+        text = f"{values[name]:.0f}" if values[name] >= 10 or unit == "writes" else f"{values[name]:.1f}"
         return f"**{text} {unit}** (threshold: {TARGETS[name]})" if misses(values, name) else f"{text} {unit}"
 
     return table(f"Measurement per member | {values['writes'] / 1e6:.0f} million writes of 256 bytes over 1000 keys | "

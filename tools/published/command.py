@@ -125,7 +125,7 @@ def measurements(root: Path) -> list[Measurement]:
     return [
         ExampleBugs("unseen", mutants_examples.COMMAND, 12),
         *(LibraryCampaign(name, one.command, one.minutes) for name, one in Libraries(root).campaigns.items()),
-        Benchmark("restart", "./lockstep bench lasting --writes 3000000", 24),
+        Benchmark("restart", "./lockstep bench lasting --writes 3000000", 10),
         PlantedBugs("planted", mutants.PUBLISHED_COMMAND, 90),
         Servers("servers", "./lockstep program score", sum(one.seconds for one in Score(root).campaigns.values()) / 60),
         Benchmark("predictor", "./lockstep bench predict", 0.5, is_headline=False),
