@@ -46,7 +46,8 @@ void Lamport::drop_oldest(Instant now) {
   const std::uint64_t limit = config_.keep_bytes;
   const std::uint64_t room = limit > 0 && log_.bytes() > limit ? limit - limit / 16 : UINT64_MAX;
   const auto is_due = [&](const Entry& entry) {
-    if (log_.bytes() > room || (is_order_final() && entry.stamp <= log_.horizon())) return true;
+    if (log_.bytes() > room || (!is_order_provisional() && entry.stamp <= log_.horizon()))
+      return true;
     if (expired == nullptr || log_.order().empty()) return expired != nullptr;
     // The first message decides, so that an orphan which arrived late delays nothing.
     const auto& [stamp, number] = *log_.order().begin();
@@ -56,7 +57,7 @@ void Lamport::drop_oldest(Instant now) {
   for (; dropped < most_in_a_step; ++dropped) {
     const Entry* const entry = log_.oldest();
     if (entry == nullptr || !is_due(*entry) || is_needed(*entry)) break;
-    if (is_order_final() && log_.order().contains(entry->stamp)) {
+    if (!is_order_provisional() && log_.order().contains(entry->stamp)) {
       recent_drops_.add(*entry);
       if (multicast != nullptr) exclude_repeats(*multicast, *entry);
     }

@@ -82,8 +82,10 @@ class Lamport {
   [[nodiscard]] LamportTime time() const { return clock_.time(); }
   [[nodiscard]] const Log& log() const { return log_; }
   [[nodiscard]] const Agreement& agreement() const { return agreement_; }
-  // No message will be shown before the last one. False while the cluster is mixed (agreeing.cpp).
-  [[nodiscard]] bool is_order_final() const { return !is_mixed_ && provisional_.empty(); }
+  // Entries are shown although no view has them, because the cluster is mixed (agreeing.cpp).
+  [[nodiscard]] bool is_order_provisional() const { return is_mixed_ || !provisional_.empty(); }
+  // No message will be shown before the last one.
+  [[nodiscard]] bool is_order_final() const { return !is_order_provisional() && awaited_.empty(); }
   // Where a reader that has reached this stamp continues in log().order().
   [[nodiscard]] std::map<Stamp, Number>::const_iterator first_after(Stamp stamp) const;
   [[nodiscard]] Messages page(const Read& read) const;
@@ -422,6 +424,9 @@ class Lamport {
   OwnStream own_stream_ = OwnStream::verified;
   LamportTime restart_time_;
   std::optional<Instant> lacks_own_since_;  // see lost_entries()
+  // The view that ended the provisional order, until all of it is shown. An entry that is still
+  // missing here may belong before the provisional ones.
+  Counts awaited_;
 };
 
 // This node always agrees with itself.

@@ -180,7 +180,7 @@ void Lamport::retry_waiting(Turn turn) {
 
 // Messages before the horizon are about to be dropped, and there may be gaps between them.
 std::map<Stamp, Number>::const_iterator Lamport::first_after(Stamp stamp) const {
-  return log_.order().upper_bound(is_order_final() ? std::max(stamp, log_.horizon()) : stamp);
+  return log_.order().upper_bound(is_order_provisional() ? stamp : std::max(stamp, log_.horizon()));
 }
 
 Messages Lamport::page(const Read& read) const {

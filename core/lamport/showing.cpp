@@ -28,13 +28,14 @@ void Lamport::show_committed(Turn turn, std::size_t most) {
   Forwarding& waiting = std::get<Replicated>(mode_).waiting;
   for (; most > 0; --most) {
     const Entry* const entry = next_committed();
-    if (entry == nullptr) return;
+    if (entry == nullptr) break;
     examined_[entry->stamp.node] = entry->number;
     const Stamp stamp = show({entry->stamp.node, entry->number}, turn.out);
     answer_askers(entry->origin, stamp);
     if (const auto id = waiting.acknowledge(turn.now, config_, entry->origin))
       answer(*id, Posted{{}, entry->origin.sequence, stamp});
   }
+  if (!awaited_.empty() && includes(examined_, awaited_)) awaited_ = {};
 }
 
 void Lamport::show_durable(Out& out) {
@@ -50,6 +51,7 @@ void Lamport::show_durable(Out& out) {
 // The committed view usually has all provisional entries. The leader stamps the others again.
 void Lamport::withdraw_provisional() {
   const View& view = agreement_.committed;
+  if (!provisional_.empty()) awaited_ = view.upto;
   bool has_hidden = false;
   for (const auto& [stream, shown] : std::exchange(provisional_, {})) {
     const Number upto = count_of(view.upto, stream);

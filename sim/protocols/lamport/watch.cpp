@@ -44,8 +44,8 @@ void LamportWatch::stepped(Instant now, NodeId node, const lamport::Lamport& mac
   rules_.step_ends(node);
   traffic_.step_ends(node);
   // The first term withdraws provisional messages that its leader lacked, and stamps them again.
-  if (machine.is_order_final() && !is_final_[node.value() - 1]) rules_.forget_shown(node);
-  is_final_[node.value() - 1] = machine.is_order_final();
+  if (!machine.is_order_provisional() && !is_final_[node.value() - 1]) rules_.forget_shown(node);
+  is_final_[node.value() - 1] = !machine.is_order_provisional();
   rules_.judge_shown(now, node, machine.log());
   if (!begins_mixed_ || machine.is_order_final()) read_along(node, machine);
   for (auto& [rule, text] : promises_.take_breaches())
