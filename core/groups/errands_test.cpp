@@ -59,6 +59,22 @@ TEST_CASE_FIXTURE(LockHolder, "a fenced write succeeds only below the revision o
   CHECK(refused > 0);
 }
 
+TEST_CASE_FIXTURE(LockHolder, "transactions that wait for a key add no entries to the log") {
+  const auto entries_for = [&](int count) {
+    const raft::Log& log = node(2).replica(GroupId(1))->raft().log();
+    const raft::LogIndex before = log.last_index();
+    std::vector<RequestId> writes;
+    for (int n = 0; n < count; ++n)
+      writes.push_back(transact({{kv::Verb::put, "a"}, {kv::Verb::put, "l"}}));
+    for (const RequestId write : writes) revision_of(write);
+    run(seconds(1));
+    return log.last_index().value() - before.value();
+  };
+  const std::uint64_t alone = entries_for(1);
+  CHECK(alone > 0);
+  CHECK(entries_for(10) == 10 * alone);
+}
+
 TEST_CASE("a shard of twenty times the limit spreads at once, and no key moves twice") {
   constexpr std::size_t keys = 160;
   ShardMap first = TestCluster::layout({{1}, {2}, {1}, {2}, {1}}, {{"", 1}});

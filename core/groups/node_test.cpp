@@ -373,6 +373,50 @@ TEST_CASE("a program that names no cluster level keeps the released one") {
   CHECK(Config().level == 4);
 }
 
+TEST_CASE_FIXTURE(ThreeNodes, "a client's retries at other nodes share one entry of the log") {
+  const auto new_entries = [&](kv::Serial serial, const std::vector<std::uint32_t>& tokens) {
+    const raft::Log& log = seats[1].node.replica(GroupId(1))->raft().log();
+    const raft::LogIndex before = log.last_index();
+    replies.clear();
+    const kv::Transaction wish{.then = {{kv::Verb::put, "key", "value"}}};
+    for (std::size_t place = 0; place < tokens.size(); ++place) {
+      const kv::Authorized write{kv::TokenId(tokens[place]), true, 0, wish};
+      const kv::ClientRequest request{kv::SessionId(1), serial, serial, write};
+      waiting.emplace_back(place, Requested<Request>{RequestId(1), request});
+    }
+    // The leader's followers answer only after all attempts have reached it.
+    std::deque<std::pair<std::size_t, Event<Alphabet>>> held;
+    for (; !waiting.empty(); waiting.pop_front()) {
+      const auto& [place, event] = waiting.front();
+      if (log.last_index() > before && std::holds_alternative<Persisted>(event))
+        held.push_back(waiting.front());
+      else
+        step(place, event);
+    }
+    CHECK(replies.empty());
+    const std::uint64_t count = log.last_index().value() - before.value();
+    waiting = std::move(held);
+    run(milliseconds(20));
+    CHECK(replies.size() == tokens.size());
+    for (const Reply& reply : replies)
+      CHECK(std::holds_alternative<kv::Completed>(std::get<kv::Reply>(reply)));
+    return count;
+  };
+  REQUIRE(seats[1].node.replica(GroupId(1))->leads());
+  new_entries(kv::Serial(1), {9});  // so that the nodes know the leader
+  CHECK(new_entries(kv::Serial(2), {9, 9, 9}) == 1);
+  CHECK(new_entries(kv::Serial(3), {9, 10}) == 2);
+}
+
+TEST_CASE_FIXTURE(ThreeNodes, "a late request locks nothing for a transaction that has ended") {
+  const Replica& leader = *seats[1].node.replica(GroupId(1));
+  REQUIRE(leader.leads());
+  const Prepare late{{"key", GroupId(1), kv::Revision(1)}, {"key"}};
+  waiting.emplace_back(1, Received<Message>{NodeId(1), Ask{Ticket(1), GroupId(1), late}});
+  run(milliseconds(20));
+  CHECK(leader.state().shards().tables().belongings.locks.empty());
+}
+
 TEST_CASE_FIXTURE(WatchedNodes, "a token's quota is enforced over a cut link between two leaders") {
   const auto put_limited = [&](const std::string& key) {
     ++serial;

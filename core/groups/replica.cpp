@@ -153,10 +153,39 @@ void Replica::write(Instant now, Asker asker, const Call& call, kv::Revision flo
   // Admission finds a decision's limits in the state, so the state must be current.
   if (std::holds_alternative<Decide>(call) && !knows_all_committed())
     return answer(asker, Later{Delay::locked}, out);
-  const auto index = propose_call(now, call, floor, out);
+  const auto* const prepare = std::get_if<Prepare>(&call);
+  if (prepare != nullptr && !is_worth_logging(*prepare))
+    return answer(asker, Later{Delay::locked}, out);
+  auto index = entry_of(call);
+  if (!index) index = propose_call(now, call, floor, out);
   if (!index) return answer(asker, Later{Delay::busy}, out);
   wait_for(*index, asker);
   proposed_.insert(asker);
+  if (const auto* request = std::get_if<kv::ClientRequest>(&call))
+    logged_requests_.add(*index, *request);
+  if (prepare != nullptr) locking_.insert(prepare->keys.begin(), prepare->keys.end());
+}
+
+// All transactions that wait for a key ask when it is freed, but only the first entry can lock it.
+// A late copy of a request would lock keys for a transaction that has ended, until an inquiry.
+bool Replica::is_worth_logging(const Prepare& prepare) const {
+  if (!prepare.keys.empty() && locking_.contains(prepare.keys.front())) return false;
+  const Shards& shards = state_.shards();
+  if (!shards.serves(prepare.id.home)) return true;
+  const OpenTransaction* const open = shards.tables().belongings.transactions.find(prepare.id);
+  return open != nullptr && open->decision.empty();
+}
+
+// A client's retry waits for the entry of its earlier attempt. Copies would fill the log of a slow
+// group faster than it commits, until every transaction aborts.
+std::optional<raft::LogIndex> Replica::entry_of(const Call& call) const {
+  const auto* const request = std::get_if<kv::ClientRequest>(&call);
+  const auto index = request != nullptr ? logged_requests_.find(*request) : std::nullopt;
+  if (!index) return std::nullopt;
+  // Sessions of different tokens can have the same id.
+  const Call earlier = decode_entry(raft_.log().entry(*index).command.view()).value().call;
+  return session_of(std::get<kv::ClientRequest>(earlier)) == session_of(*request) ? index
+                                                                                  : std::nullopt;
 }
 
 std::optional<raft::LogIndex> Replica::propose_call(Instant now, const Call& call,
@@ -189,6 +218,8 @@ void Replica::fail_waiting_if_deposed(Out& out) {
   if (!fail_writes_if_deposed(fail)) return;
   for (const auto& one : std::exchange(waiting_, {})) fail(one.second);
   proposed_.clear();
+  logged_requests_.clear();
+  locking_.clear();
   withheld_.clear();
 }
 
@@ -199,6 +230,11 @@ void Replica::apply(Out& out) {
     const Call& call = logged->call;
     Outcome outcome = state_.apply(applied_, call, logged->floor);
     if (!leads()) return std::nullopt;
+    if (const auto* request = std::get_if<kv::ClientRequest>(&call))
+      logged_requests_.applied(*request);
+    if (const auto* prepare = std::get_if<Prepare>(&call)) {
+      for (const std::string& key : prepare->keys) locking_.erase(key);
+    }
     out.has_errands = out.has_errands || may_call_for_errand(call, outcome);
     if (!waiting_.empty()) tell_waiting(call, outcome, out);
     return outcome;

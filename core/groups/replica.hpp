@@ -3,19 +3,21 @@
 //
 // Promises linearizable calls, as far as their Way asks for it. Whoever waits when the leadership
 // is lost is told NotLeader. A call that is asked again while its entry is in the log makes no
-// second one.
+// second one. Nor does a client's retry through another coordinator.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "core/groups/alphabet.hpp"
 #include "core/groups/config.hpp"
 #include "core/groups/state.hpp"
+#include "core/kv/underway.hpp"
 #include "core/raft/replicated_state_machine.hpp"
 
 namespace lockstep::groups {
@@ -63,6 +65,8 @@ class Replica : public raft::ReplicatedStateMachine<State, Asker, std::pair<Aske
  private:
   [[nodiscard]] Outcome look(const Call& call) const;
   void write(Instant now, Asker asker, const Call& call, kv::Revision floor, Out& out);
+  [[nodiscard]] bool is_worth_logging(const Prepare& prepare) const;
+  [[nodiscard]] std::optional<raft::LogIndex> entry_of(const Call& call) const;
   [[nodiscard]] std::optional<raft::LogIndex> propose_call(Instant now, const Call& call,
                                                            kv::Revision floor, Out& out);
   void answer(Asker asker, Outcome outcome, Out& out);
@@ -85,6 +89,8 @@ class Replica : public raft::ReplicatedStateMachine<State, Asker, std::pair<Aske
 
   std::uint64_t operations_ = 0;
   bool packs_entries_;
+  kv::Underway logged_requests_;   // that this leader has proposed and not applied yet
+  std::set<std::string> locking_;  // the keys of such entries of Prepare
 };
 
 }  // namespace lockstep::groups

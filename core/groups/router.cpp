@@ -219,7 +219,8 @@ void Router::fire(Instant now, Out& out) {
   while (!agenda_.empty() && agenda_.begin()->first <= now) {
     const Ticket ticket = agenda_.begin()->second;
     Open& open = open_.at(ticket);
-    if (open.at != nobody) {
+    // No link to this node can break, and it says when it stops leading. It is only slow.
+    if (open.at != nobody && open.at != self_) {
       change_relay(open);
       pass_over(open.group, open.at);
       read_map(now, out);

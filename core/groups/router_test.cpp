@@ -103,6 +103,20 @@ TEST_CASE_FIXTURE(Routed, "silence drops a leader and has the map read again") {
   CHECK(asked() == "client_request@4");
 }
 
+TEST_CASE_FIXTURE(Routed, "a slow leader on this node is kept until it says that it is none") {
+  router.cancel(ticket);
+  router.use_relays(NodeId(1));
+  router.reach(raft::redundancy_level);
+  ticket = router.call(now, Prepare{{}, {"k"}}, out);
+  CHECK(asked() == "prepare@1");
+  CHECK(when_due() == "prepare@1");
+  CHECK(when_due() == "prepare@1");
+  CHECK(out.relays.empty());
+  CHECK(after(1, NotLeader{NodeId(3)}) == "prepare@3");
+  CHECK(when_due() == "read_map@9 prepare@1");
+  CHECK(out.relays.size() == 1);
+}
+
 TEST_CASE_FIXTURE(Routed, "a call that nobody answers ends with its patience") {
   while (router.due()) when_due();
   CHECK(now.since_start() == config.patience());
