@@ -76,4 +76,14 @@ TEST_CASE("nobody stands for election while its disk does not answer") {
   CHECK(server.raft.role() == RoleName::candidate);
 }
 
+TEST_CASE("nobody grants a pre-vote while its disk does not answer") {
+  Server server;
+  server.receive(n2, append(1, 0, 0, {command(1)}));
+  for (int i = 0; i < 4; ++i) server.ring(server.election);
+  const PreVoteRequest request{Term(2), LogIndex(1), Term(1)};
+  check_effects(server.receive(n3, request), {send(n3, PreVoteRefused{Term(1)})});
+  server.all_persisted();
+  check_effects(server.receive(n3, request), {send(n3, PreVoteGranted{Term(2)})});
+}
+
 }  // namespace lockstep::raft

@@ -188,6 +188,8 @@ bool Raft::would_vote(NodeId candidate, Term term, LogIndex last, Term last_term
 }
 
 void Raft::on(Turn& turn, NodeId from, const PreVoteRequest& message) {
+  // Its vote would never follow. A candidate that counted on it could raise the term for ever.
+  if (disk_is_stalled(turn.now)) return send(turn, from, PreVoteRefused{term_});
   if (!is_sane(message.term)) return;
   const bool sticks = (config_.sticky && has_live_leader(turn.now)) || is_silent(turn.now);
   if (sticks || !would_vote(from, message.term, message.last_index, message.last_term))
