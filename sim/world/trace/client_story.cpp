@@ -205,7 +205,7 @@ LongestWait longest_wait(const std::vector<HistoryOperation>& history, Instant e
   LongestWait longest;
   std::int64_t open = 0;
   bool waiting = false;
-  Instant since;  // meaningful while waiting
+  Instant since;          // meaningful while waiting
   Instant resumes_until;  // a client that asks again soon after a failure is still without success
   const auto waited = [&](Instant until, bool to_the_end) {
     if (waiting && until - since > longest.length) longest = {since, until - since, to_the_end};
@@ -245,6 +245,7 @@ LongestWait longest_wait(const std::vector<HistoryOperation>& history, Instant e
         break;
     }
   }
+  if (failures >= steady_failures) since = first_attempt.value_or(since);
   waited(end, true);
   return longest;
 }

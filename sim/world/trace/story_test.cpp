@@ -227,6 +227,15 @@ TEST_CASE("a service that refuses every operation is without success from the fi
       milliseconds(900));
 }
 
+TEST_CASE("a pause before the last unanswered operation does not end an outage") {
+  using enum HistoryOperation::Outcome;
+  std::vector<HistoryOperation> history{operation(100, 110), operation(7000, 0, unknown)};
+  for (int at = 1000; at <= 4000; at += 50) history.push_back(operation(at, at + 1, failed));
+  const LongestWait found = longest_wait(history, at_ms(10'000));
+  CHECK(found.from == at_ms(1000));
+  CHECK(found.to_the_end);
+}
+
 TEST_CASE("campaigns: who stood, who voted, how it ended") {
   const Leadership found = read_leadership(
       {role(10, 1, "pre_candidate", 0), role(20, 1, "candidate", 1), vote(25, 1, 2, 0, "candidate"),
