@@ -86,6 +86,10 @@ def processes(cases: Cases) -> None:
     run = cases.run("a worker", shell("t=77; while true; do sleep ${t}7; echo replaced; done", kill("777")), 0)
     cases.equal(len(re.findall("replaced$", log_of(run), re.M)), 1, "its parent sees the death")
     cases.run("the only process", scenario({"at": "700 ms", "kill_process": "n1"}), 0)
+    strict = ("--fabric", "loop", "--strict")
+    cases.run("a crash because of it", shell("t=77; sleep ${t}7; kill -ABRT $$", kill("777")), 0, flags=strict)
+    cases.run("a much later crash", shell("t=77; sleep ${t}7; sleep 1.5; kill -ABRT $$", kill("777")), 2,
+              "crashed long after", "signal 6", flags=strict)
     cases.run("no such process", scenario(kill("absent")), 0, "no command line there contains 'absent'")
 
 
@@ -102,6 +106,9 @@ def tasks(cases: Cases) -> None:
     cases.that("the task" not in good.text, "there is no remark", good.text)
     cases.run("a task that fails", scenario(task("bad"), config=config), 2, "warning: the task 'bad' on n1 exited with "
               "code 3", "no quorum", flags=strict)
+    quiet = shell("echo serving; exec sleep 100", task("bad"), tasks={"bad": "false"})
+    silent = cases.run("one that prints nothing", quiet, 0, "exited with code 1")
+    cases.that("serving" not in silent.text, "an older line of the log is not quoted", silent.text)
     cases.run("one that never ends", scenario(task("endless"), config=config), 0, "did not finish before the end")
     cases.run("a start waits for a task that runs alone", scenario({**AT, "kill": "n1"}, task("erase"), config=config),
               1, "lost write")

@@ -87,7 +87,7 @@ void report_server_faults(const std::deque<Server>& servers, Outcome& outcome) {
       outcome.remarks.add({key.first, entry.severity}, entry.text, key.second);
     for (const auto& [task, has_worked] : record.tasks) tasks[task] = tasks[task] || has_worked;
     if (record.has_refused_wipe) {
-      outcome.checks.skipped("start with an empty disk", "a server refused to start after a wipe",
+      outcome.checks.skipped("start with an empty disk", "a server exited twice after a wipe",
                              "let its command or 'prepare' join the cluster anew");
     }
   }

@@ -26,6 +26,9 @@ class ProgramLog {
   [[nodiscard]] std::vector<std::string> stack_trace(Instant now) const;
   // The line that most likely explains an exit at this time. Empty if nothing was logged.
   [[nodiscard]] std::string telling_line(Instant now) const;
+  [[nodiscard]] bool has_line_since(Instant time) const {
+    return !recent_.empty() && recent_.back().at >= time;
+  }
   // For a message of several lines: each starts with a line break.
   [[nodiscard]] std::string last_lines() const;
 

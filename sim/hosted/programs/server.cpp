@@ -218,7 +218,9 @@ void Server::judge_crash(const std::string& process, int signal, const superviso
   const std::string what = fmt::format("lost its process {} at {}{}{}", text::one_line(process),
                                        to_text(site_.run.now), report.place, quoted_log());
   if (!is_excused) return violate(crashed_rule, what, report.cause);
-  record_.lost_processes.add(what);
+  const bool is_late = !is_first_start && settings_.on_exit != NodeSettings::OnExit::restart &&
+                       is_ready_ && has_stale_excuse();
+  (is_late ? record_.late_crashes : record_.lost_processes).add(what);
 }
 
 bool Server::looks_ready() const {
@@ -234,7 +236,8 @@ bool Server::has_met_no_fault() const {
 }
 
 bool Server::is_in_first_start() const {
-  return orders_to_start_ == 1 && record_.exits.count + record_.crashed_starts.count == 0;
+  return orders_to_start_ == 1 &&
+         record_.exits.count + record_.crashed_starts.count + record_.late_crashes.count == 0;
 }
 
 void Server::judge_end(const supervisor::Step& step) {
@@ -282,6 +285,8 @@ void Server::judge_end(const supervisor::Step& step) {
     violate(has_crashed ? crashed_rule : exited_rule, what, last_crash_.cause);
   } else if (has_crashed && !is_allowed && !may_give_up()) {
     record_.crashed_starts.add(what);
+  } else if (has_crashed && !is_allowed && !was_starting && has_stale_excuse()) {
+    record_.late_crashes.add(what);
   } else {
     record_.exits.add(what);
   }

@@ -38,6 +38,7 @@ struct ServerRecord {
   ExcusedEnds exits;
   ExcusedEnds crashed_starts;  // with a stack trace or abort(), and without a disk error
   ExcusedEnds lost_processes;
+  ExcusedEnds late_crashes;  // long after the fault that excuses them
 };
 
 // A server that fails before any fault is a mistake in the scenario, and throws ScenarioError.
@@ -101,6 +102,7 @@ class Server {
   [[nodiscard]] bool is_killed() const;
   [[nodiscard]] bool is_serving() const;
   [[nodiscard]] bool may_give_up() const;  // a fault excuses a stack trace or abort()
+  [[nodiscard]] bool has_stale_excuse() const;
   void stop_gracefully(const ServerOrder& order);
   void judge_shutdown(const supervisor::Step& step, const std::string& what);
   void end_stop(const std::string& how);
@@ -110,6 +112,7 @@ class Server {
   void count_refusal(const std::string& what);
   [[nodiscard]] bool can_start_task() const;
   void start_task();
+  [[nodiscard]] std::string quoted_log_of_task() const;
   void end_task(const std::string& how, bool has_worked);
   void tell(std::string_view kind, std::string text);
   void note_effect(const std::string& kind, std::string text);

@@ -13,6 +13,7 @@ namespace {
 
 constexpr RemarkKind excused_exit{"excused_exit", Severity::note};
 constexpr RemarkKind crashed_start{"crashed_start"};
+constexpr RemarkKind late_crash{"late_crash"};
 constexpr RemarkKind lost_process{"lost_process", Severity::note};
 
 // Quotes one end of that kind, and counts those of all servers. Empty if there is none.
@@ -68,6 +69,13 @@ void list_server_checks(const std::deque<Server>& servers, const Settings& setti
   list(exited_rule, may_exit);
   list(restart_rule, has_restarted && has_ended_faults);
   add_excused_ends(servers, outcome.remarks);
+  if (const std::string late = excused_ends_text(servers, &ServerRecord::late_crashes, "");
+      !late.empty()) {
+    outcome.remarks.add(late_crash, late);
+    outcome.checks.skipped("cause of a late crash",
+                           "a server crashed long after the fault that excuses it",
+                           "read its stack, or run the scenario without that fault");
+  }
 }
 
 }  // namespace lockstep::sim::programs

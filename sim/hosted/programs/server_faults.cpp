@@ -31,6 +31,7 @@ constexpr RemarkKind refused_wipe{"refused_wipe"};
 constexpr std::uint32_t refusals_before_repair = 2;
 // A server that was ready for this long has accepted its files.
 constexpr Duration time_to_accept_files = seconds(5);
+constexpr Duration time_to_notice_fault = seconds(1);
 constexpr std::size_t longest_command_line = 80;
 
 using Task = Maintenance::Task;
@@ -70,6 +71,15 @@ bool Server::is_serving() const {
 
 bool Server::may_give_up() const {
   return computer_.has_disk_trouble() || damage_.has_lost_data || maintenance_.has_lost_child;
+}
+
+// The server has gone on working since the fault that excuses a crash, which may thus have another
+// cause. A disk that is still in trouble is no such fault.
+bool Server::has_stale_excuse() const {
+  if (!may_give_up() || computer_.has_disk_trouble()) return false;
+  if (maintenance_.has_lost_child && clock_ - maintenance_.child_lost_at <= time_to_notice_fault)
+    return false;
+  return site_.run.now - ready_since_ > time_to_notice_fault;
 }
 
 void Server::suffer(const ServerOrder& order) {
@@ -135,6 +145,7 @@ void Server::kill_one_process(const std::string& name) {
     maintenance_.killed_commands.emplace_back(clock_ + restart_delay, *victim.main_of);
   } else {
     maintenance_.has_lost_child = true;
+    maintenance_.child_lost_at = clock_;
   }
 }
 
@@ -198,6 +209,7 @@ void Server::start_task() {
   const Arguments& words = computer_.launch().tasks.at(maintenance_.tasks.front());
   tell("run", fmt::format("began the task {} on {}", in_quotes(maintenance_.tasks.front()),
                           display_name(id_)));
+  maintenance_.task_began = site_.machine_time();
   if (computer_.is_running()) {
     maintenance_.running_task = Task::beside_server;
     return computer_.start_guest(words);
@@ -205,6 +217,10 @@ void Server::start_task() {
   maintenance_.running_task = Task::alone;
   maintenance_.kill_due = clock_ + settings_.start_timeout;
   computer_.start({words}, true);
+}
+
+std::string Server::quoted_log_of_task() const {
+  return computer_.log().has_line_since(maintenance_.task_began) ? quoted_log() : "";
 }
 
 // Of the first task, which need not have begun.
@@ -241,7 +257,8 @@ std::optional<Instant> Server::next_due() const {
 
 void Server::maintain() {
   if (maintenance_.kill_due && *maintenance_.kill_due <= clock_) {
-    const std::string log = quoted_log();
+    const std::string log =
+        maintenance_.running_task == Task::alone ? quoted_log_of_task() : quoted_log();
     computer_.stop();
     if (maintenance_.running_task == Task::alone) {
       end_task("was killed after " + to_text(settings_.start_timeout) + log, false);
@@ -264,17 +281,17 @@ void Server::maintain() {
 
 // Returns whether the step needs no further judgement.
 bool Server::follow_maintenance(const supervisor::Step& step) {
-  const auto failure = [&](const std::string& how) {
-    return fmt::format("{} at {}{}", how, to_text(site_.run.now), quoted_log());
+  const auto ending = [&](const std::string& how) {
+    return fmt::format("{} at {}", how, to_text(site_.run.now));
   };
   if (step.guest_ended && maintenance_.running_task == Task::beside_server)
-    end_task(failure(*step.guest_ended), step.guest_succeeded);
+    end_task(ending(*step.guest_ended) + quoted_log_of_task(), step.guest_succeeded);
   if (step.state == supervisor::Step::State::running) return maintenance_.kill_due.has_value();
-  const std::string what = failure(step.reason);
   if (maintenance_.running_task == Task::alone) {
-    end_task(what, has_succeeded(step));
+    end_task(ending(step.reason) + quoted_log_of_task(), has_succeeded(step));
     return true;
   }
+  const std::string what = ending(step.reason) + quoted_log();
   if (maintenance_.running_task != Task::none) end_task("ended with the server", false);
   maintenance_.killed_commands.clear();
   if (maintenance_.kill_due) {

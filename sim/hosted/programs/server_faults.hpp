@@ -26,6 +26,8 @@ struct Maintenance {
   enum class Task : std::uint8_t { none, beside_server, alone } running_task = Task::none;
   std::deque<std::pair<Instant, Arguments>> killed_commands;  // with the times of their next starts
   bool has_lost_child = false;
+  Instant child_lost_at;
+  Instant task_began;  // on the clock of the log
 };
 
 struct DiskDamage {
