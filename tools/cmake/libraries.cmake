@@ -59,6 +59,9 @@ endfunction()
 
 # For cold code, which waits for people, files or other programs. It compiles in three quarters of the time.
 function(compile_lightly)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    return()  # it rejects precompiled headers of another optimisation level
+  endif()
   set(options -O1)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     # -O2 implies these. Without them, g++ rejects the precompiled headers.
