@@ -139,6 +139,18 @@ TEST_CASE("an instant that never came has no value") {
   CHECK(std::isnan(run_with_faults("lamport", "").figure("longest_wait_ms")));
 }
 
+TEST_CASE("the waits of the message log count also where streams are named after folders") {
+  const Overrides named{
+      {"workload.clients", "2"}, {"config.mode", "multicast"}, {"config.members", "3"}};
+  const Outcome healed =
+      run_with_faults("lamport", R"({"at": "3 s", "pause": "n3", "for": "2 s"})", named);
+  CHECK(healed.figure("longest_wait_ms") == doctest::Approx(2000).epsilon(0.2));
+  CHECK_FALSE(healed.is_lower_bound("longest_wait_ms"));
+  const Outcome dead = run_with_faults("lamport", R"({"at": "5 s", "crash": "n3"})", named);
+  CHECK(dead.figure("longest_wait_ms") > 4000);
+  CHECK(dead.is_lower_bound("longest_wait_ms"));
+}
+
 TEST_CASE("waits that are open at the end count") {
   const Overrides load{{"workload", R"({"clients": 2, "rate": "50 /s", "window": "8 s"})"}};
   const Outcome dead = run_with_faults("raft", R"({"at": "5 s", "crash": "all"})", load);

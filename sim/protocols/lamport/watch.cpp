@@ -23,8 +23,7 @@ LamportWatch::LamportWatch(const Scenario& scenario)
       is_full_(scenario.nodes),
       readers_(scenario.nodes),
       is_final_(scenario.nodes),
-      begins_mixed_(!roster_settings(scenario).named &&
-                    rules_.mode() == lamport::Mode::replicated),
+      begins_mixed_(!roster_settings(scenario).named && rules_.mode() == lamport::Mode::replicated),
       last_shown_(scenario.nodes) {}
 
 void LamportWatch::started(Instant, NodeId node, const std::vector<lamport::Record>& durable,
@@ -161,7 +160,8 @@ void LamportWatch::look_at(Instant now, NodeId node, const lamport::Notice& noti
     has_shown_ = true;
     rules_.shown(now, node, shown->stamp);
     last_shown_[node.value() - 1] = now;
-    const auto waiting = shown->stamp.node == node ? unshown_.find(shown->stamp) : unshown_.end();
+    const bool is_own = lamport::node_of(shown->stamp.node) == node;
+    const auto waiting = is_own ? unshown_.find(shown->stamp) : unshown_.end();
     if (waiting == unshown_.end()) return;
     longest_wait_ = std::max(longest_wait_, now - waiting->second);
     unshown_.erase(waiting);
@@ -180,9 +180,8 @@ bool LamportWatch::settled(const Cluster<lamport::Lamport>& cluster) const {
     const bool elects = cluster.machines[*group.begin()]->role() != "member";
     std::vector<NodeId> nodes;
     for (const auto n : group) nodes.emplace_back(n + 1);
-    const bool in_group =
-        !elects || (one == nobody && !rules_.is_majority(nodes)) ||
-        std::find(group.begin(), group.end(), one.value() - 1) != group.end();
+    const bool in_group = !elects || (one == nobody && !rules_.is_majority(nodes)) ||
+                          std::find(group.begin(), group.end(), one.value() - 1) != group.end();
     return in_group && std::all_of(group.begin(), group.end(),
                                    [&](auto n) { return cluster.machines[n]->leader() == one; });
   });
@@ -210,7 +209,7 @@ void LamportWatch::complete_figures(Instant end, const ServiceTimeline& timeline
   for (const auto& [stamp, since] : unshown_) {
     if (rules_.mode() == lamport::Mode::replicated && rules_.is_acknowledged(stamp)) continue;
     const bool is_overdue = timeline.down_since() || end - since > longest_wait_ * 2;
-    if (is_overdue && last_shown_[stamp.node.value() - 1] < since)
+    if (is_overdue && last_shown_.at(lamport::node_of(stamp.node).value() - 1) < since)
       count_open_interval(name, end - since, outcome);
   }
 }
