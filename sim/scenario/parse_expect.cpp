@@ -160,7 +160,7 @@ void declare_claims(const Reader& reader) {
   key::declare(reader, "answers", "list",
                "[Responses](reference/assertions.md) that scripted operations must get.");
   key::declare(
-      reader, "recovers_each_within", "duration",
+      reader, "recovers_each_within", "positive duration",
       "The cluster [makes progress](reference/assertions.md) within this time after each fault.");
 }
 

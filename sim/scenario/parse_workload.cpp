@@ -127,10 +127,7 @@ Ratio read_zipf_exponent(const Value& value) {
   return {static_cast<std::uint32_t>(std::lround(number.get<double>() * 1e6)), 1'000'000};
 }
 
-void read_load(Reader& reader, Workload& workload) {
-  key::read(reader, "rate", key::rate, workload.rate,
-            "Total rate of operations, which then start at random times (an open loop). A workload "
-            "without clients requires it.");
+void read_pacing_of_clients(Reader& reader, Workload& workload) {
   key::read(reader, "think", key::duration, workload.think,
             "Pause between a response and the next operation in a closed loop. Cannot be combined "
             "with `rate`.");
@@ -142,6 +139,13 @@ void read_load(Reader& reader, Workload& workload) {
             "Maximum number of outstanding operations per client. Further operations queue in the "
             "client, which adds to their latency. With `rate` or with only a `script`, the default "
             "is unlimited.");
+}
+
+void read_load(Reader& reader, Workload& workload, bool has_clients) {
+  key::read(reader, "rate", key::rate, workload.rate,
+            "Total rate of operations, which then start at random times (an open loop). A workload "
+            "without clients requires it.");
+  if (has_clients) read_pacing_of_clients(reader, workload);
   key::read(reader, "keys", key::Integer{1, most_keys}, workload.keys,
             "Number of keys, or of files in a file search, named k1, k2 and so on.");
   key::read(reader, "value_bytes", key::Integer{1, most_value_bytes}, workload.value_bytes,
@@ -178,8 +182,7 @@ void read_conflict_rate(Reader& reader, const ProtocolFormat& format, Workload& 
       "client that no other outstanding operation uses. Cannot be combined with `keys` or `zipf`.");
   if (!rate) return;
   for (const char* key : {"keys", "zipf"}) {
-    if (reader.has(key))
-      reader.fail(key, "'conflict_rate' chooses the keys too; keep one of them");
+    if (reader.has(key)) reader.fail(key, "'conflict_rate' chooses the keys too; keep one of them");
   }
   const hosted::Service* const service = hosted::service_of(format);
   if (format.operations == std::vector<std::string>{"post"} ||
@@ -323,7 +326,7 @@ Workload read_requests_of_peers(Reader reader, const ParseContext& context) {
   (void)reader.need("rate");
   workload.mix = {{"search", 1}};
   workload.value_bytes = 1024;
-  read_load(reader, workload);
+  read_load(reader, workload, /*has_clients=*/false);
   read_mix(reader, context.format, workload);
   read_span(reader, context, workload);
   const FileWorkload files = read_file_workload(reader, context.format, context.nodes);
@@ -335,9 +338,9 @@ Workload read_requests_of_peers(Reader reader, const ParseContext& context) {
 std::string how_to_declare_a_service(const ProtocolFormat& format) {
   if (!format.definition || format.name == "maelstrom") return {};
   const char* const declaration =
-      format.program.empty()            ? "protocol.serves_register<service::Get, service::Put>()"
+      format.program.empty() ? "protocol.serves_register<service::Get, service::Put>()"
       : has_extension(format.program, ".py") ? "'service = Register(Get, Put)' in the Machine"
-                                        : "the key 'service' in the description";
+                                             : "the key 'service' in the description";
   return std::string(", or declare what the protocol serves, for example with ") + declaration +
          " (see docs/reference/services.md)";
 }
@@ -387,7 +390,7 @@ Workload read_workload(Reader reader, const ParseContext& context) {
   const auto preset = key::take(reader, "preset", "name",
                                 "A [YCSB workload](reference/scenarios.md#ycsb-presets).");
   if (preset) apply_preset(*preset, context.format, workload);
-  read_load(reader, workload);
+  read_load(reader, workload, /*has_clients=*/true);
   read_conflict_rate(reader, context.format, workload);
   read_connect(reader, context, workload);
   read_mix(reader, context.format, workload);

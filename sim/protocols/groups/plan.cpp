@@ -241,7 +241,7 @@ SystemSetup read_system(const Value& value) {
             "The cluster starts unsharded. From this time on, an operator asks to [shard "
             "it](how-to/shard.md#shard-a-running-cluster). All keys then move to the group of the "
             "first shard; other entries of `config.shards` are ignored.");
-  key::read(system, "lease_ttl", key::duration, read.lease_ttl,
+  key::read(system, "lease_ttl", key::positive_duration, read.lease_ttl,
             "One more client puts keys under leases with this TTL and lets them expire.");
   key::read(system, "keys_expire_within", key::duration, read.keys_expire_within,
             "Longest time for which a key may outlive its lease, even during faults.");
