@@ -32,5 +32,6 @@ inline constexpr RemarkKind notice_never_emitted{"notice_never_emitted", Severit
 inline constexpr RemarkKind incomplete_window{"incomplete_window"};
 // The subject lists the Raft groups.
 inline constexpr RemarkKind idle_group{"idle_group"};
+inline constexpr RemarkKind isolated_peers{"isolated_peers"};
 
 }  // namespace lockstep::sim

@@ -58,6 +58,10 @@ def main() -> int:
     for hour, warnings in (("9", 0), ("9:30", 1), ("-4", 1), ("noon", 1)):
         workload = {"clients": 1, "script": [{"at": "1 s", "client": "c1", "meet": {"ana": hour}}]}
         checks.equal(len(run(f"workload={json.dumps(workload)}", kind="invalid_hour")[1]), warnings, f"the hour {hour}")
+    for at, subjects in (("1 s", []), ("999 s", ["setup.changes"])):
+        changes = json.dumps([{"at": at, "move": "k1", "to": "g2"}])
+        checks.equal(run(f"setup.changes={changes}", "setup.teams=0", "config.groups=2", kind="unused_key")[1], subjects,
+                     f"a change at {at}")
     return checks.finish()
 
 

@@ -76,6 +76,14 @@ class Runs(Project):
             fault = {"at": "0 s", "traitor": {"who": "n1", "does": [{"silent": silent}]}}
             self.assertEqual(self.remarks(faults=[fault]), expected)
 
+    def test_clients_that_wait_for_dead_nodes(self) -> None:
+        keys = {"nodes": 5, "duration": "20 s", "workload": {"clients": 2, "rate": "5 /s"}}
+        for protocol in ("raft", "store", "groups", "lamport", "bully", "advanced_bully"):
+            with self.subTest(protocol):
+                dead = self.simulate(protocol=protocol, faults=[{"at": "3 s", "crash": "all"}], **keys)
+                self.assertIn("no operation succeeded for", dead)
+                self.assertNotIn("succeeded for", self.simulate(protocol=protocol, **keys))
+
     def test_keys_and_flags_without_effect(self) -> None:
         for shape, expected in (("ring", {("unused_key", "config.topology.degree")}), ("tree", set())):
             config = {"topology": {"shape": shape, "degree": 2}}

@@ -11,7 +11,8 @@ namespace lockstep::sim {
 namespace {
 
 constexpr const char* disturbed_reason = "faults, rogue peers or the network may disturb a query";
-constexpr const char* disturbed_remedy = "run the scenario on a plain network without faults";
+constexpr const char* disturbed_remedy =
+    "run the scenario on a plain network without faults, or use expect.ignore";
 
 FloodQueries::Bounds bounds_of(const Scenario& scenario, const flood::SearchConfig& config) {
   return {.nodes = scenario.nodes,
@@ -110,6 +111,7 @@ void FloodWatch::stepped(Instant now, NodeId node, const Rogue& machine,
   if (const auto* asked = std::get_if<Requested<flood::Request>>(&event))
     ask(now, machine.peer(), *asked);
   const auto* in = std::get_if<Received<flood::Message>>(&event);
+  has_received_message_ |= in != nullptr;
   const auto* chunk = in == nullptr ? nullptr : std::get_if<flood::Chunk>(&in->message);
   if (chunk != nullptr) {
     auto& senders = senders_[chunk->file];
@@ -324,6 +326,12 @@ void FloodWatch::complete_figures(Instant, const ServiceTimeline&, Outcome& outc
   tally().add_metrics(now_, measured);
   for (std::string& name : measured.lower_bounds) outcome.lower_bounds.push_back(std::move(name));
   outcome.remarks += measured.remarks;
+  if (plan_.graph.nodes() > 1 && !has_received_message_)
+    outcome.remarks.add(
+        isolated_peers,
+        std::string("no peer received a message, so the search was not tested; ") +
+            (plan_.graph.links() == 0 ? "give config.topology some links"
+                                      : "keep two neighbours running and connected"));
   const auto late = std::ranges::count_if(plan_.setup.orders, [&](const FloodOrder& order) {
     return !order.is_generated && order.at > planned_end_;
   });

@@ -96,6 +96,7 @@ class FloodWatch {
   FloodRequests requests_;
   Instant now_;  // of the latest step, and finally the end of the run
   Instant planned_end_;
+  bool has_received_message_ = false;
 };
 
 }  // namespace lockstep::sim

@@ -45,6 +45,20 @@ TEST_CASE("an order after the end of the run gets a warning") {
   CHECK_FALSE(warns("1 s"));
 }
 
+TEST_CASE("peers that never hear one another get a warning") {
+  const auto warns = [](int nodes, const std::string& keys) {
+    const std::string start = R"({"format": 1, "title": "t", "protocol": "flood", "nodes": )";
+    const Scenario scenario = parse_scenario("test", start + std::to_string(nodes) + keys + "}");
+    const auto fabric = make_loop_fabric(scenario);
+    const Outcome outcome = runner_of("flood")(scenario, *fabric, {});
+    return outcome.remarks.entries().contains({"isolated_peers", ""});
+  };
+  CHECK(warns(3, R"(, "config": {"topology": {"shape": "erdos_renyi"}})"));
+  CHECK(warns(3, R"(, "faults": [{"at": "0 s", "crash": "all"}])"));
+  CHECK_FALSE(warns(3, ""));
+  CHECK_FALSE(warns(1, ""));
+}
+
 // The checker sees a request, perhaps a reply, and then the end of a run of one hour.
 std::string broken_by_request(const flood::Request& request, bool is_answered) {
   const Scenario scenario = parse_scenario(

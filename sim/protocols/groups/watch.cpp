@@ -14,6 +14,7 @@
 #include "sim/protocols/groups/meetings.hpp"
 #include "sim/protocols/groups/visitors.hpp"
 #include "sim/protocols/raft/quorum_reach.hpp"
+#include "sim/world/idle_remarks.hpp"
 #include "sim/world/random_faults/harms.hpp"
 #include "sim/world/verdict.hpp"
 
@@ -46,6 +47,9 @@ Watch::Watch(const Scenario& scenario, const Plan& plan)
       waiting_(scenario.nodes),
       durable_(scenario.nodes) {
   for (const auto& one : plan.map.groups) add_twin(one.first);
+  late_changes_ = std::ranges::count_if(plan.setup.changes, [&](const PlannedChange& change) {
+    return change.at > Instant() + scenario.duration;
+  });
   if (!plan.setup.system) return;
   system_.emplace(plan, rules_.findings(), ledger_);
   has_maintenance_ = plan.setup.system->maintenance;
@@ -376,6 +380,12 @@ void Watch::judge_clients(Instant now, Instant calm_since,
   warn_of_idle_groups(scenario_.workload, twins_.at(groups::map_group).state.map(), history,
                       journal_.calls(), outcome.remarks);
   warn_of_invalid_hours(scenario_.workload, outcome.remarks);
+  if (late_changes_ > 0)
+    outcome.remarks.add(unused_key,
+                        "the run ends at " + to_text(scenario_.duration) + ", before " +
+                            std::to_string(late_changes_) +
+                            " of setup.changes; lower their 'at', or make the duration longer",
+                        "setup.changes");
   std::vector<HistoryOperation> on_registers;
   std::copy_if(
       history.begin(), history.end(), std::back_inserter(on_registers),

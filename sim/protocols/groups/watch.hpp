@@ -116,6 +116,7 @@ class Watch : public PlainWatch {
   std::uint32_t most_led_ = 0;
   std::uint64_t service_changes_ = 0, elections_ = 0;
   std::uint64_t logged_bytes_ = 0;
+  std::int64_t late_changes_ = 0;  // planned for after the end of the run
 };
 
 }  // namespace lockstep::sim::sharded

@@ -124,7 +124,7 @@ void RunState::begin_outcome(Outcome& outcome, bool checks_linearizability) {
   recovery.finished();
   note_final_stall(scenario, load.history(), now, channels.counts.last_loss, recovery);
   const bool judges_recovery = !stopped && !is_ignored(scenario, "recovery");
-  if (judges_recovery && lacks_quorum && recovery.outage_since) {
+  if (judges_recovery && scenario.expect.recovers_within && lacks_quorum && recovery.outage_since) {
     doubt_recovery_without_quorum(scenario.expect, outcome);
   } else if (judges_recovery) {
     judge_recovery(scenario.expect, recovery, now, violations, outcome);
