@@ -60,8 +60,8 @@ def main() -> int:
         checks.equal(len(run(f"workload={json.dumps(workload)}", kind="invalid_hour")[1]), warnings, f"the hour {hour}")
     for at, subjects in (("1 s", []), ("999 s", ["setup.changes"])):
         changes = json.dumps([{"at": at, "move": "k1", "to": "g2"}])
-        checks.equal(run(f"setup.changes={changes}", "setup.teams=0", "config.groups=2", kind="unused_key")[1], subjects,
-                     f"a change at {at}")
+        _, unused = run(f"setup.changes={changes}", "setup.teams=0", "config.groups=2", kind="unused_key")
+        checks.equal(unused, subjects, f"a change at {at}")
     return checks.finish()
 
 

@@ -87,7 +87,7 @@ class Runs(Project):
     def test_keys_and_flags_without_effect(self) -> None:
         for shape, expected in (("ring", {("unused_key", "config.topology.degree")}), ("tree", set())):
             config = {"topology": {"shape": shape, "degree": 2}}
-            self.assertEqual(self.remarks(protocol="flood", config=config), expected)
+            self.assertEqual(self.remarks(protocol="flood", config=config, duration="2 s"), expected)
         for clients, expected in ((0, {("unused_key", "workload")}), (1, set())):
             self.assertEqual(self.remarks(workload={"clients": clients, "think": "50 ms"}), expected)
         self.assertEqual(self.remarks(network={"reorder_by": "3 ms"}), {("unused_key", "network.reorder_by")})

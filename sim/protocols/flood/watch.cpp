@@ -331,7 +331,7 @@ void FloodWatch::complete_figures(Instant, const ServiceTimeline&, Outcome& outc
         isolated_peers,
         std::string("no peer received a message, so the search was not tested; ") +
             (plan_.graph.links() == 0 ? "give config.topology some links"
-                                      : "keep two neighbours running and connected"));
+                                      : "keep two neighbours running and connected for longer"));
   const auto late = std::ranges::count_if(plan_.setup.orders, [&](const FloodOrder& order) {
     return !order.is_generated && order.at > planned_end_;
   });
