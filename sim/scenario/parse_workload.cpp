@@ -182,7 +182,8 @@ void read_conflict_rate(Reader& reader, const ProtocolFormat& format, Workload& 
       "client that no other outstanding operation uses. Cannot be combined with `keys` or `zipf`.");
   if (!rate) return;
   for (const char* key : {"keys", "zipf"}) {
-    if (reader.has(key)) reader.fail(key, "'conflict_rate' chooses the keys too; keep one of them");
+    if (reader.has(key))
+      reader.fail(key, "'conflict_rate' chooses the keys too; keep one of them");
   }
   const hosted::Service* const service = hosted::service_of(format);
   if (format.operations == std::vector<std::string>{"post"} ||
@@ -338,9 +339,9 @@ Workload read_requests_of_peers(Reader reader, const ParseContext& context) {
 std::string how_to_declare_a_service(const ProtocolFormat& format) {
   if (!format.definition || format.name == "maelstrom") return {};
   const char* const declaration =
-      format.program.empty() ? "protocol.serves_register<service::Get, service::Put>()"
+      format.program.empty()            ? "protocol.serves_register<service::Get, service::Put>()"
       : has_extension(format.program, ".py") ? "'service = Register(Get, Put)' in the Machine"
-                                             : "the key 'service' in the description";
+                                        : "the key 'service' in the description";
   return std::string(", or declare what the protocol serves, for example with ") + declaration +
          " (see docs/reference/services.md)";
 }

@@ -249,8 +249,7 @@ Remarks remarks_for_user(const CampaignPlan& plan, const CampaignResult& result)
   for (const Json& remark : remarks_of(plan, result).json()) {
     const auto kind = remark.at("kind").get<std::string>();
     if ((concerns_idle_fault(kind) && !has_own_faults) || kind == idle_group.name) continue;
-    if (kind == isolated_peers.name && remark.at("runs").get<std::uint64_t>() < result.runs)
-      continue;
+    if (kind == isolated_peers.name) continue;  // `no_message` says this of a whole campaign
     // It is normal that a notice is missing from some of the generated runs.
     if (kind == notice_never_emitted.name && remark.at("runs").get<std::uint64_t>() < result.runs)
       continue;
