@@ -135,6 +135,10 @@ TEST_CASE("a fault with nobody to hit is skipped, and says so") {
   const Told led =
       play(with({tell(50, 2, "lead"), at(100, Crash{{Target{Target::Kind::leader, nobody}}}, 10)}));
   CHECK(led.of("fault", "crash") == Lines{"100 ms fault crash crashed n2"});
+  const Told named = play(
+      with({tell(50, 2, "lead"), at(100, Crash{{n2, Target{Target::Kind::leader, nobody}}}, 10)}));
+  CHECK(named.of("fault", "skipped") ==
+        Lines{"100 ms fault skipped no other leader to hit at this instant"});
 }
 
 TEST_CASE("a fault that repeats strikes and ends each time") {

@@ -27,12 +27,14 @@ void Targets::take(std::uint32_t endpoint, EndpointSet& set) {
 
 bool Targets::add_role(std::string_view role, EndpointSet& set, std::string& missing) {
   std::optional<std::uint32_t> best;
+  bool is_played = false;
   for (std::uint32_t n = 0; n < endpoints_.nodes; ++n) {
-    if (!nodes_[n].up || named_[n] || !plays(nodes_[n].role, role)) continue;
-    if (!best || nodes_[n].term > nodes_[*best].term) best = n;
+    if (!nodes_[n].up || !plays(nodes_[n].role, role)) continue;
+    is_played = true;
+    if (!named_[n] && (!best || nodes_[n].term > nodes_[*best].term)) best = n;
   }
   if (!best) {
-    missing = role;
+    missing = (is_played ? "other " : "") + std::string(role);
     return false;
   }
   take(*best, set);
