@@ -25,8 +25,8 @@ std::string_view refusal(const LeaseConfig& config) {
   if (config.drift.denominator <= config.drift.numerator)
     return "drift must be below 1; \"1/100\" is far more than clocks drift";
   if (usable(config) <= config.renew_every)
-    return "renew_every must be below the length less its margin, or the lease lapses before it is "
-           "renewed; a third of the length is usual";
+    return "renew_every must be below the length of the lease less its margin, or the lease lapses "
+           "before it is renewed; lengthen the lease to about three times renew_every";
   return {};
 }
 

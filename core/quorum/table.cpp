@@ -106,7 +106,9 @@ std::string refusal(const Table& table) {
            " members: f must be smaller than the number of members";
   if (table.mode == Mode::byzantine && table.total() <= 3 * table.faulty())
     return "W must be above 3F, or faulty nodes can cause two leaders or block an election" +
-           numbers(table);
+           numbers(table) +
+           "; W is the total weight and F that of the f heaviest members, so lower f or add "
+           "members";
   if (table.total() - table.faulty() < table.threshold())
     return "f is too large: the weight of the correct nodes is below the threshold " +
            to_text(table.threshold()) + numbers(table);

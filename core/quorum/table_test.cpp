@@ -116,7 +116,8 @@ TEST_CASE("a table nobody should vote by is refused with the reason and the numb
   CHECK(why(Mode::byzantine, 1, {10, 10, 10, 10}).empty());
   CHECK(why(Mode::byzantine, 1, {10, 10, 10}) ==
         "W must be above 3F, or faulty nodes can cause two leaders or block an election (f = 1, W "
-        "= 30, F = 10, in tenths)");
+        "= 30, F = 10, in tenths); W is the total weight and F that of the f heaviest members, so "
+        "lower f or add members");
   CHECK(why(Mode::byzantine, 1, {20, 10, 10, 20}).empty() == false);  // 60 = 3 * 20
   CHECK(why(Mode::byzantine, 1, {20, 11, 10, 20}).empty());
   CHECK(why(Mode::byzantine, 0, {1}).empty());

@@ -57,6 +57,8 @@ const ProtocolFormat& read_protocol(const ParserTables& tables, Reader& top) {
   const auto* const name = value.json().get_ptr<const std::string*>();
   if (const ProtocolFormat* const found = name != nullptr ? tables.find_format(*name) : nullptr)
     return *found;
+  if (name != nullptr && *name == "calendar")
+    value.fail("the calendar is a workload; use the protocol 'groups' with the operation 'meet'");
   const std::vector<std::string> names = tables.protocol_names();
   const ProtocolFormat& format = tables.format_named(names[value.choice(names)]);
   if (!format.program.empty())

@@ -164,6 +164,7 @@ TEST_CASE("errors name the place, the path and a remedy") {
   CHECK(says(parse_error_of("\"network\": {\"ordering\": \"fif\"}"), "did you mean 'fifo'?"));
   CHECK(says(parse_error_of("\"seed\": 1", "raftt"),
              "protocol: 'raftt' is not known; did you mean 'raft'?"));
+  CHECK(says(parse_error_of("\"seed\": 1", "calendar"), "use the protocol 'groups'"));
 }
 
 TEST_CASE("what is missing at the top is named") {

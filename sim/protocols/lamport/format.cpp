@@ -66,7 +66,7 @@ lamport::Config read_log_config(Reader& config, std::uint32_t nodes, bool is_co_
         "'members'");
   if (nodes > lamport::most_members)
     config.fail("each node tracks the messages that every other node holds, so use at most " +
-                std::to_string(lamport::most_members) + " nodes");
+                std::to_string(lamport::most_members) + " nodes; lower 'nodes' at the top level");
   if (const auto wrong = refusal(lamport); !wrong.empty()) config.fail(std::string(wrong));
   config.finish();
   return lamport;
