@@ -122,7 +122,7 @@ class Toolchain:
         self.simgrid_source.mkdir(exist_ok=True)
         self.run("tar", "-xf", self.simgrid_package, "-C", self.simgrid_source, "--strip-components=1")
         build = self.work / "simgrid-build"
-        self.run("cmake", "-Wno-dev", "--log-level=ERROR", "-S", self.simgrid_source, "-B", build, *SIMGRID_OPTIONS,
+        self.run("cmake", "-Wno-author", "--log-level=ERROR", "-S", self.simgrid_source, "-B", build, *SIMGRID_OPTIONS,
                  f"-DCMAKE_INSTALL_PREFIX={self.simgrid}", "-DCMAKE_INSTALL_LIBDIR=lib",
                  "-DCMAKE_INSTALL_MESSAGE=NEVER", f"-DCMAKE_PROJECT_INCLUDE={HERE / 'simgrid.cmake'}")
         self.run("cmake", "--build", build, "--target", "install")
