@@ -26,7 +26,7 @@ std::string digest_of_first(const char* protocol, std::uint64_t count) {
 }
 
 TEST_CASE("a seed gives the same scenario in every build") {
-  CHECK(digest_of_first("raft", 200) == "1711c91b9142816e");
+  CHECK(digest_of_first("raft", 200) == "2ba988d86897ac7f");
   CHECK(digest_of_first("bully", 200) == "a3194f7144770883");
 }
 
@@ -111,6 +111,26 @@ TEST_CASE("every kind of fault and every dimension is on in some scenarios and o
   }
   for (int nodes = 1; nodes <= 7; ++nodes) CHECK(on["nodes " + std::to_string(nodes)] > 0);
   CHECK(on["nodes 3"] + on["nodes 5"] > seeds / 2);
+}
+
+TEST_CASE("most cuts that end a Raft scenario strike the node that was just told to lead") {
+  int endings = 0;
+  int aimed = 0;
+  for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
+    const Json faults = draw_scenario("raft", seed)["faults"];
+    if (faults.size() < 3) continue;
+    const Json &before = faults[faults.size() - 3], &cut = faults[faults.size() - 2];
+    const bool has_bad_disk =
+        faults.back().contains("full_disk") || faults.back().contains("stall_disk");
+    if (!has_bad_disk || faults.back().contains("for") || !cut.contains("cut") ||
+        cut.contains("for") || !cut["cut"]["to"].is_string())
+      continue;
+    ++endings;
+    aimed += before.contains("transfer_leadership") &&
+             before["transfer_leadership"]["to"] == cut["cut"]["to"];
+  }
+  CHECK(endings >= 10);
+  CHECK(aimed * 2 > endings);
 }
 
 TEST_CASE("what must end has an end, and what cannot last has none") {

@@ -53,7 +53,7 @@ Folded fold(const std::string& protocol) {
 
 TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
   const std::map<std::string, Folded> expected{
-      {"raft", {"1711c91b9142816e", "a35d0daae06bb82a", "1b12b73171256cf5", "3c5b50144208b04a"}},
+      {"raft", {"2ba988d86897ac7f", "2c46a54c500dad51", "3c15b73f34662ef1", "7a4cb13542258242"}},
       {"bully", {"a3194f7144770883", "872cf683aaa16dc9", "194bc85f09be29a4", "b7efbe2f04c1f548"}},
       {"advanced_bully",
        {"875980180207033a", "2e11087b37312db4", "0bcaa82cab732638", "79238ad1f6a2dc3c"}},

@@ -7,9 +7,20 @@
 #include <vector>
 
 #include "sim/scenario/fault_spec.hpp"
+#include "sim/scenario/formats.hpp"
 
 namespace lockstep::sim {
 namespace {
+
+// Faults of single links must name their nodes, so they aim at the leader through the highest node.
+// That node wins a Bully election. A protocol with random elections is told to hand over to it.
+void let_highest_node_lead(Sketch& sketch) {
+  const Stage& stage = sketch.stage;
+  const std::string& hand_over = stage.format->verb_with_to;
+  if (hand_over.empty()) return;
+  sketch.scenario["faults"].push_back(
+      {{"at", to_text(sketch.calm - stage.beat)}, {hand_over, {{"to", node_name(stage.nodes)}}}});
+}
 
 // Each link between one node and the others is cut in neither, one or both directions. If the
 // majority can spare another node, that one may get a bad disk.
@@ -17,6 +28,7 @@ void draw_one_way_cuts(Sketch& sketch) {
   Dice& dice = sketch.dice;
   const std::uint32_t nodes = sketch.stage.nodes;
   const std::uint32_t one = dice.one_in(2) ? nodes : dice.between(1, nodes);
+  if (one == nodes) let_highest_node_lead(sketch);
   const bool is_heard_by_all = dice.one_in(2);
   Json deaf_to = Json::array();
   Json mute_to = Json::array();
@@ -36,8 +48,9 @@ void draw_one_way_cuts(Sketch& sketch) {
   sketch.scenario["faults"].push_back({{"at", to_text(sketch.calm)}, {fault, node_name(other)}});
 }
 
-// The highest node is heard by all and hears a bare majority, of which one node has a bad disk.
+// The leader is heard by all and hears a bare majority, of which one node has a bad disk.
 void draw_hollow_majority(Sketch& sketch) {
+  let_highest_node_lead(sketch);
   const std::uint32_t nodes = sketch.stage.nodes;
   const std::uint32_t bad = sketch.dice.between(1, nodes - 1);
   const char* const fault = sketch.dice.pick({"full_disk", "stall_disk"});
