@@ -97,7 +97,7 @@ TEST_CASE("a node that is named outright is never taken for a role or a draw, wh
   nodes[0].role = "leader";
   const auto found = resolve(nodes, {{any_of(Target::Kind::leader)}, {node(1)}});
   CHECK_FALSE(found.sets.has_value());
-  CHECK(found.missing == "leader");
+  CHECK(found.missing == "other leader");
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     const Lists lists{{any_of(Target::Kind::any), any_of(Target::Kind::random)},
                       {node(1), node(2), node(3)}};
