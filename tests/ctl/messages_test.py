@@ -127,6 +127,14 @@ def status(ctl, members, gone):
         check(f"{m.place}  {why}" in out, why, out)
 
 
+def bench_without_success(ctl, members):
+    everybody(members, 503, {"reason": "no_leader"})
+    words = ("messages", "bench", "--clients", "1", "--for", "10ms")
+    answer = ctl(*words)
+    check(answer.code == 3 and "p50 none, p95 none, p99 none;" in answer.out, "no latency without a success", answer)
+    check(ctl(*words, "--json").json()["p50_ms"] is None, "nor in JSON")
+
+
 def main():
     if len(sys.argv) != 2:
         sys.exit("usage: messages_test.py BUILD_FOLDER")
@@ -141,6 +149,7 @@ def main():
         watching(ctl, members)
         status(ctl, members, gone)
         posting_unsent(Ctl(program, [members[0].place]), members, gone)
+        bench_without_success(ctl, members)
         expect(ctl("messages"), 64, "no command", "", "subcommand")
         expect(Ctl(program, [gone])("messages", "post", "x"), 69, "nobody there", "", "no server answers")
     finally:

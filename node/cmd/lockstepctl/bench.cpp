@@ -149,8 +149,9 @@ int bench(const Common& common, const BenchWords& words) {
   bench.run();
   const Latencies& times = bench.times();
   const double rate = static_cast<double>(times.count()) / bench.seconds();
-  const double p50 = times.quantile_ms(0.5), p90 = times.quantile_ms(0.9),
-               p99 = times.quantile_ms(0.99);
+  const std::string p50 = times.quantile_text(0.5, common.json),
+                    p90 = times.quantile_text(0.9, common.json),
+                    p99 = times.quantile_text(0.99, common.json);
   std::string errors;
   const char* between = common.json ? "," : ", ";
   for (const auto& [kind, count] : bench.errors()) {
@@ -160,12 +161,11 @@ int bench(const Common& common, const BenchWords& words) {
   if (common.json) {
     fmt::print(
         "{{\"clients\":{},\"seconds\":{:.3f},\"operations\":{},\"per_s\":{:.1f},"
-        "\"p50_ms\":{:.3f},\"p90_ms\":{:.3f},\"p99_ms\":{:.3f},\"errors\":{{{}}}}}\n",
+        "\"p50_ms\":{},\"p90_ms\":{},\"p99_ms\":{},\"errors\":{{{}}}}}\n",
         words.clients, bench.seconds(), times.count(), rate, p50, p90, p99, errors);
   } else {
     fmt::print(
-        "{} clients, {:.1f} s, {} operations: {:.0f}/s, p50 {:.2f} ms, p90 {:.2f} ms, "
-        "p99 {:.2f} ms; errors: {}\n",
+        "{} clients, {:.1f} s, {} operations: {:.0f}/s, p50 {}, p90 {}, p99 {}; errors: {}\n",
         words.clients, bench.seconds(), times.count(), rate, p50, p90, p99,
         errors.empty() ? "none" : errors);
   }

@@ -2,9 +2,12 @@
 // number of them.
 #pragma once
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <bit>
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "core/base/time.hpp"
@@ -30,6 +33,12 @@ class Latencies {
       if (below > rank || below == count_) return static_cast<double>(edge(at)) / 1e6;
     }
     return 0;
+  }
+  // The same for people or for JSON. Without a time there is no value.
+  [[nodiscard]] std::string quantile_text(double p, bool is_json) const {
+    if (count_ == 0) return is_json ? "null" : "none";
+    const double ms = quantile_ms(p);
+    return is_json ? fmt::format("{:.3f}", ms) : fmt::format("{:.2f} ms", ms);
   }
 
  private:

@@ -124,17 +124,17 @@ int messages_bench(const Common& common, const MessagesBenchWords& words) {
     errors += common.json ? fmt::format("{}:{}", json_text(kind), count)
                           : fmt::format("{} {}", kind, count);
   }
-  const auto ms = [&](double p) { return times.quantile_ms(p); };
+  const auto ms = [&](double p) { return times.quantile_text(p, common.json); };
   if (common.json) {
     fmt::print(
-        "{{\"clients\":{},\"seconds\":{:.3f},\"messages\":{},\"per_s\":{:.1f},\"p50_ms\":{:.3f},"
-        "\"p95_ms\":{:.3f},\"p99_ms\":{:.3f},\"violations\":{},\"errors\":{{{}}}}}\n",
+        "{{\"clients\":{},\"seconds\":{:.3f},\"messages\":{},\"per_s\":{:.1f},\"p50_ms\":{},"
+        "\"p95_ms\":{},\"p99_ms\":{},\"violations\":{},\"errors\":{{{}}}}}\n",
         words.clients, bench.seconds(), times.count(), rate, ms(0.5), ms(0.95), ms(0.99),
         violations, errors);
   } else {
     fmt::print(
-        "{} clients, {:.1f} s, {} messages: {:.0f}/s, p50 {:.2f} ms, p95 {:.2f} ms, p99 {:.2f} "
-        "ms; violations: {}; errors: {}\n",
+        "{} clients, {:.1f} s, {} messages: {:.0f}/s, p50 {}, p95 {}, p99 {}; "
+        "violations: {}; errors: {}\n",
         words.clients, bench.seconds(), times.count(), rate, ms(0.5), ms(0.95), ms(0.99),
         violations, errors.empty() ? "none" : errors);
   }
