@@ -57,6 +57,12 @@ std::string share_of_runs(const CheckList::Entry& entry) {
   return fmt::format("in {} of {} runs, ", entry.not_judged, entry.judged + entry.not_judged);
 }
 
+// The share counts all runs that did not judge the check, and the reason is that of one of them.
+std::string remedy_for_share(const CheckList::Entry& entry) {
+  if (entry.judged == 0 || !entry.has_other_reasons) return entry.remedy;
+  return entry.remedy + " (some of these runs had other reasons)";
+}
+
 }  // namespace
 
 std::string not_checked_text(const std::vector<std::string>& names, const std::string& reason,
@@ -98,9 +104,13 @@ void CheckList::add(const std::string& name, const Entry& added) {
   Entry& entry = entries_[name];
   const std::uint64_t judged_runs = entry.judged + added.judged;
   const std::uint64_t other_runs = entry.not_judged + added.not_judged;
+  const bool has_other_reasons =
+      entry.has_other_reasons || added.has_other_reasons ||
+      (entry.not_judged > 0 && added.not_judged > 0 && entry.reason != added.reason);
   if (added.not_judged > 0 && (entry.not_judged == 0 || rank(added) < rank(entry))) entry = added;
   entry.judged = judged_runs;
   entry.not_judged = other_runs;
+  entry.has_other_reasons = has_other_reasons;
 }
 
 bool CheckList::is_judged(const std::string& name) const {
@@ -117,7 +127,7 @@ std::vector<std::string> CheckList::warnings(bool partly) const {
     if (entry.waived) {
       lines.push_back(fmt::format("not checked: {}{} ({})", share, name, entry.reason));
     } else {
-      groups[{share, entry.reason, entry.remedy}].push_back(name);
+      groups[{share, entry.reason, remedy_for_share(entry)}].push_back(name);
     }
   }
   for (const auto& [key, names] : groups) {
@@ -132,7 +142,7 @@ std::string CheckList::warning_about(const std::string& name) const {
   const auto found = entries_.find(name);
   if (found == entries_.end() || found->second.not_judged == 0) return {};
   const auto group = [](const Entry& one) {
-    return std::make_tuple(share_of_runs(one), std::tie(one.reason, one.remedy, one.waived));
+    return std::make_tuple(share_of_runs(one), one.reason, remedy_for_share(one), one.waived);
   };
   CheckList alike;
   for (const auto& [other, entry] : entries_) {
@@ -189,6 +199,7 @@ nlohmann::ordered_json CheckList::json() const {
     item["reason"] = entry.reason;
     item["remedy"] = entry.remedy;
     item["waived"] = entry.waived;
+    if (entry.has_other_reasons) item["other_reasons"] = true;
     const auto stored = std::ranges::find(stored_gaps, entry.gap, &StoredGap::gap);
     if (stored != stored_gaps.end()) item["gap"] = std::string(stored->name);
   }
@@ -200,9 +211,13 @@ CheckList CheckList::from_json(const nlohmann::ordered_json& json) {
   for (const auto& item : json) {
     const std::uint64_t once = item.at("judged").get<bool>() ? 1 : 0;
     list.entries_[item.at("name").get<std::string>()] = {
-        item.value("runs_judged", once), item.value("runs_not_judged", 1 - once),
-        item.value("reason", ""),        item.value("remedy", ""),
-        item.value("waived", false),     stored_gap(item)};
+        .judged = item.value("runs_judged", once),
+        .not_judged = item.value("runs_not_judged", 1 - once),
+        .reason = item.value("reason", ""),
+        .remedy = item.value("remedy", ""),
+        .waived = item.value("waived", false),
+        .gap = stored_gap(item),
+        .has_other_reasons = item.value("other_reasons", false)};
   }
   return list;
 }

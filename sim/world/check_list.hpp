@@ -29,6 +29,7 @@ class CheckList {
     std::string reason = {}, remedy = {};      // of a run that did not judge the check
     bool waived = false;  // the scenario switches the check off; `reason` names the key
     Gap gap = Gap::other;
+    bool has_other_reasons = false;  // some of the runs that did not judge it
   };
 
   // For one run. Each call replaces what the list says about that check.

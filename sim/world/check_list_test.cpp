@@ -31,6 +31,22 @@ TEST_CASE("a list of checks adds up in any order, and survives JSON") {
   CHECK(sum.strict_objection().empty());
 }
 
+TEST_CASE("a warning says if its reason is not that of all the runs that it counts") {
+  CheckList sum, dead, slow;
+  sum.judged("agreement");
+  dead.skipped("agreement", "dead", "start");
+  slow.skipped("agreement", "slow", "wait");
+  sum += dead;
+  sum += dead;
+  CHECK(sum.warning_about("agreement") ==
+        "warning: in 2 of 3 runs, dead, so agreement was not checked; start");
+  sum += slow;
+  sum += dead;
+  CHECK(CheckList::from_json(sum.json()).warning_about("agreement") ==
+        "warning: in 4 of 5 runs, dead, so agreement was not checked; start (some of these runs "
+        "had other reasons)");
+}
+
 TEST_CASE("a sum keeps the gap that is closest to a check, whatever its words") {
   using Gap = CheckList::Gap;
   CheckList sum, closer;

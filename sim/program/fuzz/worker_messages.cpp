@@ -29,8 +29,8 @@ void with_members(T& value, auto& each) {
     auto& [seed, method, pace, parent, branch, traits, timeout, is_warm] = value;
     each(seed, method, pace, parent, branch, traits, timeout, is_warm);
   } else if constexpr (Is<T, CheckList::Entry>) {
-    auto& [judged, not_judged, reason, remedy, waived, gap] = value;
-    each(judged, not_judged, reason, remedy, waived, gap);
+    auto& [judged, not_judged, reason, remedy, waived, gap, has_other_reasons] = value;
+    each(judged, not_judged, reason, remedy, waived, gap, has_other_reasons);
   } else if constexpr (Is<T, RunEnd>) {
     auto& [kind, rule, text, fingerprint, assertion] = value;
     each(kind, rule, text, fingerprint, assertion);
