@@ -86,7 +86,14 @@ RunSummary perform(const CampaignPlan& plan, Generation& generation, const std::
     }
     if (is_walk(recipe)) return summarise_walk(plan, generation, recipe);
     name = "seed-" + std::to_string(recipe.seed);
-    generated = generation.draft(recipe);
+    try {
+      generated = generation.draft(recipe);
+    } catch (const ScenarioError& error) {
+      if (plan.settings.overrides.empty()) throw;
+      RunSummary misfit;
+      misfit.end = misfit_end(error.what());
+      return misfit;
+    }
     if (is_for_crash_point(recipe)) at_crash_point = recipe;
     is_observed = recipe.method != guided::Recipe::Method::broad;
     if (subject_of(plan).starts_processes && is_run_twice(plan, recipe.seed)) difference.emplace();

@@ -186,8 +186,8 @@ Draft draw_with_settings(const CampaignSettings& settings, std::uint64_t seed,
   }
   throw refusal.value_or(ScenarioError(
       generated_name, {}, "nodes",
-      "the fuzzer generates no clusters of this size; change the protocol's min_nodes and "
-      "max_nodes, or pass a scenario to --from (set by --set)"));
+      "the fuzzer generates no clusters of this size; pass a scenario to --from, or change "
+      "min_nodes and max_nodes if the protocol is your own (set by --set)"));
 }
 
 }  // namespace lockstep::sim

@@ -124,4 +124,9 @@ RunEnd timed_out_end() {
           "the run timed out while it was still making progress; raise --patience", "timeout"};
 }
 
+RunEnd misfit_end(const std::string& refusal) {
+  return {RunEnd::Kind::undecided, "settings",
+          "the values of --set fit no scenario of this seed: " + refusal, "settings"};
+}
+
 }  // namespace lockstep::sim

@@ -45,5 +45,7 @@ struct RunEnd {
 [[nodiscard]] RunEnd died_end(int signal);
 [[nodiscard]] RunEnd hung_end();
 [[nodiscard]] RunEnd timed_out_end();  // undecided: the run was slow, but made progress
+// Undecided: no scenario of the seed accepts the fixed settings. `refusal` is the first error.
+[[nodiscard]] RunEnd misfit_end(const std::string& refusal);
 
 }  // namespace lockstep::sim
