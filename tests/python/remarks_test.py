@@ -193,6 +193,11 @@ class Campaigns(Project):
         for setting in ("network.latency=300 ms", 'down=["n1"]'):
             self.assertEqual(system("--set", setting).keys() - {"upgrade_at"}, {"maintenance"})
 
+    def test_a_fixed_loss_that_a_heal_ends_is_named(self) -> None:
+        for setting, is_named in (("network.loss=1/20", True), ("network.latency=2 ms", False)):
+            output = self.lockstep("fuzz", "bully", "--seeds", "1..2", "--set", setting)
+            self.assertEqual("held only until a generated 'heal'" in output, is_named, output)
+
     def test_a_limit_without_its_fault(self) -> None:
         for settings, expected in (('faults=["lose"], max_drift=0.1', {"unused_limit"}),
                                    ('faults=["lose"], max_pause=ms(5)', {"unused_limit"}),

@@ -34,6 +34,7 @@ constexpr RemarkKind mostly_undecided{"mostly_undecided"};
 constexpr RemarkKind unfuzzed_request{"unfuzzed_request"};
 constexpr RemarkKind no_workload{"no_workload"};
 constexpr RemarkKind unused_limit{"unused_limit"};
+constexpr RemarkKind healed_setting{"healed_setting", Severity::note};
 
 // What strict mode requires, by the kind of remark that says that it is missing.
 constexpr std::pair<RemarkKind, const char*> strict_requirements[] = {
@@ -207,6 +208,22 @@ void warn_of_unused_limits(const CampaignPlan& plan, Remarks& remarks) {
   }
 }
 
+void note_healed_settings(const CampaignPlan& plan, Remarks& remarks) {
+  const auto is_set = [&](std::string_view key) {
+    return std::ranges::contains(plan.settings.overrides, key,
+                                 [](const auto& one) -> std::string_view { return one.first; });
+  };
+  if (is_set("faults")) return;
+  for (const char* key : {"network.loss", "network.duplicate", "network.reorder"}) {
+    if (!is_set(key)) continue;
+    remarks.add(healed_setting,
+                fmt::format("{} held only until a generated 'heal', if the run had one; to test "
+                            "progress while it lasts, use a sweep",
+                            key),
+                key);
+  }
+}
+
 bool is_fixed_by_user(const CampaignPlan& plan, const std::string& key) {
   return plan.written.contains(pointer_to(key)) ||
          std::ranges::any_of(plan.settings.overrides, [&](const auto& one) {
@@ -237,6 +254,7 @@ Remarks remarks_of(const CampaignPlan& plan, const CampaignResult& result) {
   Remarks of_plan = plan.remarks;
   warn_of_unfuzzed_requests(plan, of_plan);
   warn_of_unused_limits(plan, of_plan);
+  note_healed_settings(plan, of_plan);
   Remarks all = result.remarks;
   all += in_runs(of_plan, runs_and_replays(result));
   return all += gaps_of(plan, result);
