@@ -125,8 +125,10 @@ std::string CheckEvidence::gap() const {
 std::string CheckEvidence::gap(const Scenario& scenario) const {
   CheckEvidence needed = *this;
   const bool asserts = has_own_assertions(scenario);
-  if (operations == 0U && (asserts || scenario.expect.linearizable != true))
-    needed.operations.reset();
+  const Expect& expect = scenario.expect;
+  const bool asks_for_linearizability = expect.linearizable.value_or(
+      expect.consistency == "linearizable" && scenario.workload.clients > 0);
+  if (operations == 0U && (asserts || !asks_for_linearizability)) needed.operations.reset();
   if (!needs_decisions(scenario)) needed.decisions.reset();
   return needed.gap();
 }

@@ -20,9 +20,16 @@ class Evidence(Project):
         self.assertIn("undecided: no node took a step", self.lockstep("sweep", "s.json", code=2))
 
     def test_linearizability_needs_an_operation(self):
-        keys = RAFT | {"expect": {"linearizable": True}}
-        self.assertIn("no operation succeeded", self.simulate(**keys, duration="10 ms", code=2))
-        self.assertIn("warning: no operation succeeded", self.simulate(**keys, down=["n1", "n2"]))
+        for expect in ({"linearizable": True}, {"consistency": "linearizable"}):
+            keys = RAFT | {"expect": expect}
+            self.assertIn("no operation succeeded", self.simulate(**keys, duration="10 ms", code=2))
+            self.assertIn("warning: no operation succeeded", self.simulate(**keys, down=["n1", "n2"]))
+            self.assertIn("undecided: no operation succeeded", self.lockstep("sweep", "s.json", code=2))
+
+    def test_a_seed_that_the_settings_do_not_fit_is_no_finding(self):
+        output = self.lockstep("fuzz", "advanced_bully", "--seeds", "3", "--set", "duration=1ms", code=2)
+        self.assertIn("the values of --set fit no scenario of this seed", output)
+        self.assertIn("findings: 0", output)
 
     def test_a_sweep_passes_although_some_runs_decide_nothing(self):
         self.write("p.py", ECHO)
