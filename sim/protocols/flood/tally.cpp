@@ -46,7 +46,8 @@ FigureSpecs FloodTally::metrics() {
        "Searches whose answer names at least one peer that really has a matching file"},
       {"searches_answered_falsely", count, "Searches whose answer has sources, but no true one"},
       {"hit_rate", share,
-       "Fraction of the searches that were answered truly, of those whose peer lacked the file"},
+       "Fraction of the searches that were answered truly, of those whose peer was running and "
+       "lacked the file"},
       {"messages_per_search", number,
        "Mean number of query and hit messages of a search that was not refused"},
       {"first_true_hit_p50_ms", duration,

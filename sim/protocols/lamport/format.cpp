@@ -134,7 +134,8 @@ ProtocolFormat lamport_format() {
                   {"gaps_asked_for", count, "Times that a node requested missing messages"},
                   {"longest_wait_ms", duration,
                    "Longest time from the timestamping of a post until it was shown; no value "
-                   "without a post"}}};
+                   "without a post. An outage in which no post gets a timestamp shows only in "
+                   "`availability`"}}};
   add_rules(all, lamport_rule_table());
   return all;
 }

@@ -87,7 +87,8 @@ def values_of(spec: Spec, table: tables.Table) -> Numbers:
         raise NoInput(f"{table.files[0].path}: no run checked {rules.in_words(wanted)}, so there is no share to draw: "
                       f"{rules.why_unchecked(wanted, table.files)}")
     if np.isnan(values).all():
-        raise NoInput(f"{table.files[0].path}: {spec['value'].column}: no row has a value; draw another column")
+        raise NoInput(f"{table.files[0].path}: {spec['value'].column}: no row has a value; draw another column, "
+                      "or check that operations succeeded in the runs")
     return values
 
 
