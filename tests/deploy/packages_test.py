@@ -80,10 +80,11 @@ def check_fetch_content(folder):
     must(*cmake_program, "-S", folder, "-B", folder / "build", "-G", "Ninja", f"-DLOCKSTEP_URL=file://{ROOT}",
          f"-DLOCKSTEP_COMMIT={commit}", "-DLOCKSTEP_CORE_ONLY=ON",
          *(f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON" for name in ("Boost", "fmt", "nlohmann_json", "xtensor", "ZLIB")))
-    must("ninja", "-C", folder / "build", "-j2")
+    must("ninja", "-C", folder / "build", "-j2", timeout=None)  # the limit of the whole test applies
     check(attempt(folder / "build/mine").returncode == 0, "a program has the core from a git URL")
     must(*cmake_program, folder / "build", "-DLOCKSTEP_CORE_ONLY=OFF", "-UCMAKE_DISABLE_FIND_PACKAGE_*")
-    check("lockstep_sim" not in must("ninja", "-C", folder / "build", "-j2"), "and builds no more than it links")
+    output = must("ninja", "-C", folder / "build", "-j2", timeout=None)
+    check("lockstep_sim" not in output, "and builds no more than it links")
 
     project = folder / "my_ring"
     must(ROOT / "lockstep", "new", "my_ring", "--outside", project)
