@@ -147,7 +147,7 @@ class Plugin(Project):
         self.command(ROOT / "tools/new.py", "ring", "--python")
         self.write("pytest", f'#!/bin/sh\nexec {sys.executable} -P -m pytest "$@"\n')
         self.environment["PATH"] = f"{self.folder}:{self.environment['PATH']}"
-        self.assertIn("5 passed", self.run_workflow())
+        self.assertIn("6 passed", self.run_workflow())
         self.assertTrue((self.folder / "ring/results/junit.xml").exists())
         self.assertTrue((self.folder / "ring/corpus/ring.py").exists())
         workflow = (self.folder / "ring/.github/workflows/lockstep.yml").read_text()

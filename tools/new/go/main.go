@@ -118,6 +118,9 @@ func (m *machine) forward(t token) {
 	if m.pending != nil && m.pending.ID > t.ID {
 		return // the higher ID takes priority, and the originator of this token will retry
 	}
+	if m.pending != nil && *m.pending == t {
+		return // starting again at every heartbeat could keep it from getting past the silent nodes
+	}
 	m.pending, m.target = &t, m.node.ID
 	m.tryNext()
 }

@@ -130,6 +130,8 @@ class RingElection(Machine):
     def forward(self, message: Candidate | Leader) -> None:
         if self.pending and self.pending.id > message.id:
             return  # the higher ID takes priority, and the originator of this message will retry
+        if self.pending == message:
+            return  # starting again at every heartbeat could keep it from getting past the silent nodes
         self.pending, self.target = message, self.id
         self.try_next()
 

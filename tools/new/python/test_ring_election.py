@@ -3,7 +3,7 @@
 from lockstep import NodeId, ms
 from lockstep.testing import Node, Send, SetTimer
 
-from ring_election import Arrived, Candidate, RingElection as Machine
+from ring_election import Arrived, Candidate, Leader, RingElection as Machine
 
 
 def test_a_higher_candidate_is_forwarded() -> None:
@@ -17,6 +17,16 @@ def test_a_silent_node_is_skipped() -> None:
     node = Node(Machine, id=1, nodes=3)
     assert Send(2, Candidate(node.id)) in node.start()
     assert Send(3, Candidate(node.id)) in node.fire("answer_due")
+
+
+def test_a_heartbeat_does_not_restart_the_skipping() -> None:
+    node = Node(Machine, id=1, nodes=5)
+    node.start()
+    leader = Leader(NodeId(5))
+    assert Send(2, leader) in node.receive(5, leader)
+    assert Send(3, leader) in node.fire("answer_due")
+    assert Send(2, leader) not in node.receive(5, leader)
+    assert Send(4, leader) in node.fire("answer_due")
 
 
 def test_a_node_that_hears_nothing_leads() -> None:

@@ -83,6 +83,8 @@ void RingElection::accept(NodeId leader, Effects<Alphabet>& out) {
 void RingElection::pass_on(Instant now, Message message, NodeId origin, Effects<Alphabet>& out) {
   // A pending message from a higher ID takes priority. The originator retries a dropped message.
   if (passing_ && passing_->origin > origin) return;
+  // Starting again at every heartbeat could keep the message from getting past the silent nodes.
+  if (passing_ && passing_->message == message) return;
   passing_ = Passing{.message = message, .origin = origin, .to = after(self_)};
   try_next(now, out);
 }

@@ -172,5 +172,22 @@ TEST_CASE("after crashes and message loss, the highest running node is the leade
   }
 }
 
+TEST_CASE("every set of running nodes agrees on its highest node") {
+  constexpr std::uint32_t count = 8;
+  for (std::uint32_t running = 1; running < 1u << count; ++running) {
+    CAPTURE(running);
+    Ring ring{.queue = {}, .alive = {}, .random = Random(running), .loss = Ratio()};
+    for (std::uint32_t id = 1; id <= count; ++id) {
+      if ((running >> (id - 1) & 1) == 0) continue;
+      ring.alive.emplace(NodeId(id), RingElection(NodeId(id), count, Config{}));
+      ring.give(t0, NodeId(id), Started<Nothing>{});
+    }
+    for (Instant now = t0 + seconds(2); now < t0 + seconds(3); now += milliseconds(50)) {
+      ring.run_until(now);
+      CHECK(ring.all_follow(ring.alive.rbegin()->first));
+    }
+  }
+}
+
 }  // namespace
 }  // namespace lockstep::ring_election
