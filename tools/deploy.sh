@@ -13,7 +13,7 @@ if ((EUID != 0)); then
 fi
 cd -- "$root" || exit 70
 take_lock
-for group in package image deploy; do install_packages "$group"; done
+install_packages package image deploy
 # Debian has none of these. Without them the trials that need them are left out, and named.
 if [[ ! -e $tools/complete ]] && command -v micromamba >/dev/null; then
   rm -rf -- "$tools"

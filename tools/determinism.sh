@@ -22,8 +22,7 @@ if is_users_build; then folders=("$root/build-determinism-gxx-release"); fi
 build_all() {
   local name folder unity gcc options
   take_lock
-  install_packages build
-  install_packages determinism
+  install_packages build determinism
   build "${folders[0]}" lockstep "${plain_build[@]}"
   for name in "${names[@]:1}"; do
     read -r compiler type <<<"$name"

@@ -51,8 +51,7 @@ tests() {
 }
 
 take_lock
-install_packages build
-install_packages agenda
+install_packages build agenda
 release_lock
 
 status=0

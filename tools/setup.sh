@@ -165,20 +165,31 @@ missing_where_known() {
   done
 }
 
+missing_in_groups() {
+  local group
+  for group in "$@"; do
+    missing_packages "$group"
+    missing_where_known "$group"
+  done | sort -u
+}
+
 # Asks for the password here, where a person can see the question, if there is one to ask.
 can_sudo() {
   command -v sudo >/dev/null && { sudo -n true 2>/dev/null || { [[ -t 2 ]] && sudo -v; }; }
 }
 
-# install_packages GROUP: the stamp is the list itself, and is void when dpkg's state is newer.
+# install_packages GROUP…: installs them with one call of apt. The stamp of a group is the list itself, and is void when
+# dpkg's state is newer.
 install_packages() {
-  local group=$1 stamp=$root/build/.packages-$1 missing as_root=() variable
-  if [[ $stamp -nt /var/lib/dpkg/status && $(<"$stamp") == "$(<"$root/tools/packages.txt")" ]]; then
-    return
-  fi
+  local group stamp unchecked=() missing as_root=() variable
+  for group in "$@"; do
+    stamp=$root/build/.packages-$group
+    [[ $stamp -nt /var/lib/dpkg/status && $(<"$stamp") == "$(<"$root/tools/packages.txt")" ]] || unchecked+=("$group")
+  done
+  ((${#unchecked[@]})) || return 0
   # Elsewhere than on Debian the packages are the user's affair; configuring tells what is missing.
   command -v dpkg-query >/dev/null || return 0
-  mapfile -t missing < <(missing_packages "$group"; missing_where_known "$group")
+  mapfile -t missing < <(missing_in_groups "${unchecked[@]}")
   if ((${#missing[@]})); then
     if ((EUID != 0)); then
       if ! can_sudo; then
@@ -199,13 +210,13 @@ install_packages() {
       complain "dpkg --configure -a failed ($logs/dpkg.log); trying to repair with apt-get"
     run_step plain 'reading package lists' apt-update "${apt[@]}" update ||
       complain "apt-get update failed ($logs/apt-update.log); trying with the existing package lists"
-    mapfile -t missing < <({ printf '%s\n' "${missing[@]}"; missing_where_known "$group"; } | sort -u)
+    mapfile -t missing < <({ printf '%s\n' "${missing[@]}"; missing_in_groups "${unchecked[@]}"; } | sort -u)
     local install=(install -y --fix-broken --no-install-recommends "${missing[@]}")
     run_step apt "installing ${#missing[@]} packages and their dependencies" apt-install \
       "${apt[@]}" "${install[@]}" ||
       failed 'installing packages' apt-install "apt-get ${install[*]}"
   fi
-  cp -- "$root/tools/packages.txt" "$stamp"
+  for group in "${unchecked[@]}"; do cp -- "$root/tools/packages.txt" "$root/build/.packages-$group"; done
 }
 
 # cached NAME [FOLDER]: a variable of CMake's cache.

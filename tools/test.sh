@@ -105,11 +105,12 @@ select_tests() {
 }
 
 set_up_tests() {
-  local group
+  local group of_debian=()
   take_lock
   for group in "${groups[@]}"; do
-    if [[ $group == browser ]]; then install_browser; else install_packages "$group"; fi
+    if [[ $group == browser ]]; then install_browser; else of_debian+=("$group"); fi
   done
+  install_packages "${of_debian[@]}"
   release_lock
   if ((${#targets[@]})); then set_up "${targets[@]}"; fi
 }

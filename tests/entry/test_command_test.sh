@@ -71,6 +71,17 @@ entry test 'a b'
 is 'exit code' "$code" 64
 has err "no suite is named 'a b'"
 
+fresh 'the packages of all selected tests are installed together'
+entry test core.raft
+action dpkg-query 'exit 1'
+entry test plots lint.changed
+is 'exit code' "$code" 0
+is 'installations' "$(grep -c '^apt-get .* install ' "$calls")" 1
+has calls 'clang-tidy'
+has calls 'matplotlib'
+entry test plots
+lacks calls 'apt-get'
+
 fresh 'a clean lint is recorded, but only of committed files'
 mkdir "$repo/tests"
 for tool in chromium node npm; do ln -s stub "$stubs/$tool"; done
