@@ -182,7 +182,7 @@ TEST_CASE("every set of running nodes agrees on its highest node") {
       ring.alive.emplace(NodeId(id), RingElection(NodeId(id), count, Config{}));
       ring.give(t0, NodeId(id), Started<Nothing>{});
     }
-    for (Instant now = t0 + seconds(2); now < t0 + seconds(3); now += milliseconds(50)) {
+    for (Instant now = t0 + seconds(2); now < t0 + seconds(3); now = now + milliseconds(50)) {
       ring.run_until(now);
       CHECK(ring.all_follow(ring.alive.rbegin()->first));
     }
