@@ -52,6 +52,16 @@ void warn_of_workload_keys(Json workload, Remarks& remarks) {
               "workload");
 }
 
+// The reader also sets this limit for a workload that has only a script.
+void warn_of_empty_workload(const Scenario& scenario, Remarks& remarks) {
+  if (scenario.workload.operations != 0U || !scenario.workload.script.empty()) return;
+  if (!Json::parse(scenario.resolved).contains(Json::json_pointer("/workload/operations"))) return;
+  remarks.add(unused_key,
+              "the workload makes no request, because workload.operations is 0; raise it, or leave "
+              "the workload out",
+              "workload.operations");
+}
+
 void warn_of_network_keys(const Scenario& scenario, Remarks& remarks) {
   const Network& network = scenario.network;
   const auto lists_fault = [&](std::string_view kind) {
@@ -77,6 +87,7 @@ void warn_of_network_keys(const Scenario& scenario, Remarks& remarks) {
 void warn_of_unused_keys(const Scenario& scenario, Remarks& remarks) {
   if (scenario.format == nullptr) return;
   warn_of_network_keys(scenario, remarks);
+  warn_of_empty_workload(scenario, remarks);
   if (!scenario.format->has_records && scenario.disk != Disk())
     add_unused_key("disk", "the protocol stores nothing", "let it write records", remarks);
 

@@ -84,6 +84,20 @@ class Runs(Project):
                 self.assertIn("no operation succeeded for", dead)
                 self.assertNotIn("succeeded for", self.simulate(protocol=protocol, **keys))
 
+    def test_a_workload_without_requests(self) -> None:
+        empty = ("unused_key", "workload.operations")
+        for protocol in ("raft", "groups", "lamport", "advanced_bully", "flood"):
+            load = {"rate": "10 /s"} | ({} if protocol == "flood" else {"clients": 2})
+            with self.subTest(protocol):
+                for operations in (0, 5):
+                    remarks = self.remarks(protocol=protocol, workload=load | {"operations": operations})
+                    self.assertEqual(empty in remarks, operations == 0)
+
+    def test_a_file_search_without_files(self) -> None:
+        for copies in (0, 1):
+            remarks = self.remarks(protocol="flood", workload={"rate": "10 /s", "copies": copies})
+            self.assertEqual(("no_files", "") in remarks, copies == 0)
+
     def test_keys_and_flags_without_effect(self) -> None:
         for shape, expected in (("ring", {("unused_key", "config.topology.degree")}), ("tree", set())):
             config = {"topology": {"shape": shape, "degree": 2}}

@@ -13,6 +13,7 @@ namespace lockstep::sim {
 namespace {
 
 constexpr RemarkKind skipped_requests{"skipped_requests"};
+constexpr RemarkKind no_files{"no_files"};
 
 double mean_or_no_value(double sum, double count) { return count > 0 ? sum / count : std::nan(""); }
 
@@ -124,6 +125,10 @@ void FloodTally::add_metrics(Instant end, Outcome& outcome) const {
   add_search_metrics(end, outcome);
   add_fetch_metrics(end, outcome);
   add_skipped_requests(end, outcome);
+  if (placed_titles_.empty() && std::ranges::any_of(setup_.orders, &FloodOrder::is_generated))
+    outcome.remarks.add(no_files,
+                        "no peer has a file at the start, so the workload tests no hit and no "
+                        "transfer; raise workload.copies");
 }
 
 void FloodTally::add_search_metrics(Instant end, Outcome& outcome) const {
