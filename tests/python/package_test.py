@@ -51,6 +51,14 @@ class Package(Project):
             subprocess.run([self.venv / "bin/python", "-c", f"import lockstep; {rest}"], cwd=self.folder / folder,
                            check=True)
 
+    def test_the_installed_markdown_has_the_guides_and_results_that_it_links(self):
+        top = self.site / "lockstep/_prefix/share/doc/lockstep"
+        targets = {(page.parent / link).resolve() for page in top.rglob("*.md")
+                   for link in re.findall(r"]\(([\w./-]+\.(?:md|svg))[#)]", page.read_text(encoding="utf-8"))}
+        self.assertIn(top / "deploy/README.md", targets)
+        folders = [top / name for name in ("docs", "deploy", "results")]
+        self.assertEqual([path for path in targets if any(map(path.is_relative_to, folders)) and not path.exists()], [])
+
     def test_the_command_offers_what_needs_no_checkout(self):
         self.assertEqual([path for path in self.site.rglob("*") if path.is_symlink()], [])
         offered = self.command("--help")

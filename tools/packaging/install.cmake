@@ -29,6 +29,20 @@ function(install_site folder)
   install(DIRECTORY build/site DESTINATION ${folder} OPTIONAL MESSAGE_NEVER ${ARGN})
 endfunction()
 
+# The manual as Markdown, with the deployment guides and the results that it links. wheel.cmake calls this too.
+function(install_markdown folder)
+  install(FILES README.md CITATION.cff DESTINATION ${folder} ${ARGN})
+  install(DIRECTORY docs DESTINATION ${folder} ${ARGN}
+          PATTERN __pycache__ EXCLUDE PATTERN .mypy_cache EXCLUDE PATTERN .gitignore EXCLUDE)
+  file(GLOB pages RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS
+       deploy/README.md deploy/*/README.md deploy/terraform/examples/*/README.md
+       results/*.md results/paper/README.md results/paper/*/section.md results/paper/*/*.svg)
+  foreach(page IN LISTS pages)
+    cmake_path(GET page PARENT_PATH parent)
+    install(FILES ${page} DESTINATION ${folder}/${parent} ${ARGN})
+  endforeach()
+endfunction()
+
 install(TARGETS lockstep RUNTIME DESTINATION lib/lockstep COMPONENT lockstep)
 install(PROGRAMS tools/packaging/lockstep.sh DESTINATION share/lockstep RENAME lockstep COMPONENT lockstep)
 install_link(bin/lockstep ../share/lockstep/lockstep lockstep)
@@ -41,8 +55,7 @@ install(DIRECTORY tools/new DESTINATION share/lockstep/tools COMPONENT lockstep 
 install(DIRECTORY sdk/python DESTINATION share/lockstep COMPONENT lockstep PATTERN __pycache__ EXCLUDE PATTERN .mypy_cache EXCLUDE)
 install(DIRECTORY scenarios plots DESTINATION share/lockstep COMPONENT lockstep PATTERN __pycache__ EXCLUDE PATTERN .gitignore EXCLUDE)
 install(DIRECTORY sim/hosted/go DESTINATION share/lockstep COMPONENT lockstep PATTERN *_test.go EXCLUDE)
-install(FILES README.md CITATION.cff DESTINATION share/doc/lockstep COMPONENT lockstep)
-install(DIRECTORY docs DESTINATION share/doc/lockstep COMPONENT lockstep)
+install_markdown(share/doc/lockstep COMPONENT lockstep)
 install_link(share/doc/lockstep/scenarios ../../lockstep/scenarios lockstep)
 if(LOCKSTEP_SIMGRID)
   install(TARGETS lockstep-simgrid LIBRARY DESTINATION lib/lockstep COMPONENT lockstep)

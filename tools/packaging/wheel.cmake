@@ -18,8 +18,7 @@ install_cluster_tools(${prefix}/share/lockstep/tools ${rest})
 install_mutation_tools(${prefix}/share/lockstep/tools ${rest})
 install_site(${prefix}/share/lockstep ${rest})
 install(DIRECTORY sim/hosted/go DESTINATION ${prefix}/share/lockstep ${rest} PATTERN *_test.go EXCLUDE)
-install(FILES README.md CITATION.cff DESTINATION ${prefix}/share/doc/lockstep ${rest})
-install(DIRECTORY docs DESTINATION ${prefix}/share/doc/lockstep ${rest} ${sources})
+install_markdown(${prefix}/share/doc/lockstep ${rest})
 
 add_custom_target(wheel-programs)
 foreach(program lockstep lockstep-simgrid lockstep-python lockstep-debug lockstep-serve lockstep-processes lockstepd
