@@ -55,6 +55,7 @@ void warn_of_workload_keys(Json workload, Remarks& remarks) {
 // The reader also sets this limit for a workload that has only a script.
 void warn_of_empty_workload(const Scenario& scenario, Remarks& remarks) {
   if (scenario.workload.operations != 0U || !scenario.workload.script.empty()) return;
+  if (scenario.resolved.empty()) return;  // a program has built it without keys
   if (!Json::parse(scenario.resolved).contains(Json::json_pointer("/workload/operations"))) return;
   remarks.add(unused_key,
               "the workload makes no request, because workload.operations is 0; raise it, or leave "
